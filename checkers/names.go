@@ -92,8 +92,3 @@ var askedFor = []Excuse{
 func MayBeHarm(x Excused) bool {
 	return x.Ruling == RulingInconclusive && !slices.Contains(askedFor, x.Excuse)
 }
-
-// BlamesMachine reports whether a verdict's excuses put something down to a slow machine.
-func BlamesMachine(excuses []Excuse) bool {
-	return slices.Contains(excuses, judge.ExcuseStarvation) || slices.Contains(excuses, judge.ExcuseStall)
-}

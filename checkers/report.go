@@ -44,6 +44,8 @@ type Report struct {
 
 	// Throttled says in a few words that a quota made the load lighter; "" if none did.
 	Throttled string `json:"throttled,omitempty"`
+	// StarvedPercent is the share of the run in which the machine was short of CPU.
+	StarvedPercent int `json:"starved_percent,omitempty"`
 
 	// Causes are in Sentence too. The first one explains the most.
 	Causes []Cause `json:"causes,omitempty"`
@@ -72,6 +74,7 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Verdicts: verdicts}
 	r.Notes = append(append(r.Notes, run.Notes...), notes.Lines()...)
 	r.Untested = judge.UntestedOnDisk(s.Faults())
+	r.StarvedPercent = s.StarvedPercent()
 	r.Gaps = run.Gaps
 	if !run.Adapts {
 		r.Gaps = history.AddGaps(r.Gaps, diskGaps(r.Untested)...)

@@ -14,6 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/concurrent"
+	"soak/internal/node/machine"
 	"soak/servers"
 )
 
@@ -263,7 +264,7 @@ func (s *Session) Heal(id int) (history.Fault, error) {
 	if s.r.o.Server != nil {
 		within *= servers.Slower // as the driver's own tries are
 	}
-	over := time.NewTimer(within)
+	over := time.NewTimer(machine.Stretch(within))
 	defer over.Stop()
 	s.wait(over.C, func() bool { return s.over[id].ID != 0 })
 	f := s.Fault(id)

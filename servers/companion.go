@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/internal/concurrent"
 	"soak/internal/node/logline"
+	"soak/internal/node/machine"
 )
 
 // Companion is a program that a server needs beside its nodes: etcd, an object store, a gateway.
@@ -196,7 +197,7 @@ func (c Config) SetUp(ctx context.Context, view NodeView, run func(ctx context.C
 
 func (c Config) repeat(ctx context.Context, name string, words []string, run func(context.Context, []string) error) (last error) {
 	within := cmp.Or(c.Profile().StartWithin, setupWithin)
-	ctx, cancel := context.WithTimeout(ctx, within)
+	ctx, cancel := context.WithTimeout(ctx, machine.Stretch(within))
 	defer cancel()
 	wait := c.Waits.Begin("the setup of %s (%s)", name, words[0])
 	defer wait.End()

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"soak/internal/node/machine"
 )
 
 const (
@@ -73,7 +75,7 @@ func (c Config) AwaitStart(ctx context.Context, id int32, log *Collector, above 
 	// A node that answers clients has started, although the profile's pattern has missed that.
 	_, ofProfile := errors.AsType[*ProfileError](err)
 	since, lastLine := log.starting()
-	if ofProfile || errors.Is(err, context.Canceled) || since < cmp.Or(p.StartWithin, startWithin) {
+	if ofProfile || errors.Is(err, context.Canceled) || since < machine.Stretch(cmp.Or(p.StartWithin, startWithin)) {
 		return err
 	}
 	hang := fmt.Sprintf("after %v; its log ends: %s", since.Round(time.Second), cmp.Or(lastLine, "(no line)"))
@@ -90,7 +92,7 @@ func (p Profile) WaitStarted(ctx context.Context, c *Collector, above uint64, an
 	}
 	wait, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	go func() { stop(overdue(wait, c, cmp.Or(p.StartWithin, startWithin), answers)) }()
+	go func() { stop(overdue(wait, c, machine.Stretch(cmp.Or(p.StartWithin, startWithin)), answers)) }()
 	_, err := c.WaitBoot(wait, above)
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("%w that matches started: %s", context.Cause(wait), p.started())

@@ -11,6 +11,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/series"
 	"soak/checkers"
+	"soak/internal/node/machine"
 	"soak/results"
 )
 
@@ -31,7 +32,7 @@ func runSeeds(s schedule) (*Ending, error) {
 		return nil, errors.Join(err, c.journal.Close())
 	}
 	s.Progress(c.Tally, nil)
-	limits := series.Limits{Jobs: s.Jobs, Room: s.room}
+	limits := series.Limits{Jobs: s.Jobs, Room: s.room, IsBusy: machine.IsBusy}
 	if s.ofExtremes && s.room != nil { // trials mostly wait, and their deadlines grow with the load
 		limits.Least = min(2, runtime.GOMAXPROCS(0))
 	}

@@ -20,6 +20,7 @@ type localPlan struct {
 	underWay  int
 	exclusive bool           // the run that began last must have the machine to itself
 	starved   map[int]uint64 // by position: the seed of a run that did not count
+	repeated  map[int]bool   // by position: a busy machine has spoilt a run, which gets only one repeat
 }
 
 // localRun is an attempt at the repetition in a position of Plan.Jobs.
@@ -30,8 +31,8 @@ type localRun struct {
 
 // runHere makes the due runs on this machine, at most so many at a time.
 func (g *gateProgress) runHere(jobs int, room *series.Room) error {
-	plan := &localPlan{gateProgress: g, room: room, starved: map[int]uint64{}}
-	return series.Local(plan, series.Limits{Jobs: jobs, Room: room}, func(run localRun) (Done, error) {
+	plan := &localPlan{gateProgress: g, room: room, starved: map[int]uint64{}, repeated: map[int]bool{}}
+	return series.Local(plan, series.Limits{Jobs: jobs, Room: room, IsBusy: machine.IsBusy}, func(run localRun) (Done, error) {
 		return g.o.Do(run.Job), nil
 	})
 }
@@ -44,6 +45,11 @@ func (p *Plan) roomFor(jobs int) *series.Room {
 		return nil
 	}
 	return &series.Room{Read: machine.NewMeter().Read}
+}
+
+// StartsNodes reports whether any run has real nodes on this machine.
+func (p *Plan) StartsNodes() bool {
+	return slices.ContainsFunc(p.Jobs(), func(j Job) bool { return j.Driver != simulated && !j.Entry.Cluster.Given() })
 }
 
 // needsMachine reports whether a run must have the machine to itself, because other runs could
@@ -101,7 +107,7 @@ func (g *localPlan) nextAttempt(position int) Job {
 	switch {
 	case wasStarved:
 		j.Seed = starvedSeed
-		j.Words += ", alone after other runs left it short of CPU"
+		j.Words += ", alone after it was short of CPU"
 	case j.Attempt > 1 && g.result.Repetitions[position].mustKeepSeed():
 		j.Seed = g.result.Repetitions[position].Attempts[j.Attempt-2].Seed
 	case len(j.Entry.Seeds) > 0:
@@ -114,7 +120,7 @@ func (g *localPlan) nextAttempt(position int) Job {
 
 // Record adds a run to its repetition, and makes a retry the next due run. If other runs starved
 // it and it has found nothing, it is no attempt: it is made again, alone. So is one that passed
-// only because checkers excused a slow machine.
+// only because checkers excused a slow machine. If other programs starved it, it is made again once.
 func (g *localPlan) Record(run localRun, done Done, crowd series.Crowd) error {
 	g.underWay--
 	a := g.assess(run.Entry, done, g.o.Now())
@@ -123,7 +129,12 @@ func (g *localPlan) Record(run localRun, done Done, crowd series.Crowd) error {
 	unharmed := run.Driver == simulated || passes && !blamesMachine
 	worstThreshold, _ := a.worst()
 	foundNothing := passes && worstThreshold != Crossed || a.again()
-	if g.room.Suffered(crowd, unharmed, blamesMachine) && foundNothing {
+	needsRepeat := g.room.Suffered(crowd, unharmed, blamesMachine) && foundNothing
+	if !needsRepeat && foundNothing && a.isSpoiltByMachine() && g.mayRepeat(run) {
+		needsRepeat = true
+		g.repeated[run.position] = true
+	}
+	if needsRepeat {
 		g.starved[run.position] = run.Seed
 		g.due = slices.Insert(g.due, 0, run.position)
 		return nil
@@ -132,4 +143,20 @@ func (g *localPlan) Record(run localRun, done Done, crowd series.Crowd) error {
 		g.due = slices.Insert(g.due, 0, run.position)
 	}
 	return g.save()
+}
+
+// mayRepeat is false for an attached cluster, as the user has agreed only to so many runs on it.
+func (g *localPlan) mayRepeat(run localRun) bool {
+	return !g.repeated[run.position] && !run.Entry.Cluster.Given() && g.whyNoRun(run.Entry) == ""
+}
+
+// isSpoiltByMachine reports whether only a busy machine has kept a run from passing.
+func (a *Attempt) isSpoiltByMachine() bool {
+	if a.report == nil {
+		return false
+	}
+	if a.Outcome == Inconclusive || a.Outcome == Harness {
+		return a.report.IsSpoiltByMachine()
+	}
+	return slices.ContainsFunc(a.Thresholds, func(t ThresholdUse) bool { return t.Outcome == NoData && t.Value != nil })
 }

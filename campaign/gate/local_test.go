@@ -293,3 +293,42 @@ func TestTheBudgetCountsOnlyRunsThatMayShareTheMachine(t *testing.T) {
 		t.Errorf("one and two jobs take %v", got)
 	}
 }
+
+// Other programs starve the machine during so many runs of the second repetition.
+func TestARunThatABusyMachineHasSpoiltGetsOneRepeat(t *testing.T) {
+	for starvedRuns, want := range map[int]string{1: "holds 12", 2: "inconclusive 12"} {
+		left := starvedRuns
+		h := &busyHost{outcome: func(j Job, _ int) *checkers.Report {
+			if j.Number != 2 || left == 0 {
+				return reportOf(checkers.Holds)
+			}
+			left--
+			report := reportOf(checkers.Inconclusive)
+			report.StarvedPercent = 95
+			return report
+		}}
+		got := attemptsOf(h.gate(t, "drivers: [process]", 1))
+		if got != "holds 11, "+want+", holds 13, holds 14" || len(h.begun) != 5 {
+			t.Errorf("%d starved runs: %s after %d runs", starvedRuns, got, len(h.begun))
+		}
+	}
+}
+
+func TestAStarvedRunCrossesNoThresholdOfSpeed(t *testing.T) {
+	for name, c := range map[string]struct {
+		measure string
+		starved int
+		want    string
+	}{
+		"a time on an idle machine":  {"latency_p99", 10, Crossed},
+		"a time on a starved one":    {"latency_p99", 90, NoData},
+		"memory on the same machine": {"node_memory_max", 90, Crossed},
+	} {
+		at := slices.IndexFunc(measure.List(), func(m measure.Definition) bool { return m.Name == c.measure })
+		limit := Threshold{Measure: measure.List()[at]}
+		report := &checkers.Report{StarvedPercent: c.starved}
+		if got := limit.whenMissed(report); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}

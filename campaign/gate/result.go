@@ -299,12 +299,25 @@ func (a *Attempt) thresholds(e *Entry, d Done) {
 			use.Words = fmt.Sprintf("%s: no data: %s", t.Words(), v.Why)
 		case t.Met(v.Value):
 			use.Value, use.Outcome, use.Words = &v.Value, Holds, fmt.Sprintf("%s: %s", t.Words(), t.Measure.Unit.Format(v.Value))
+		case t.whenMissed(d.Report) == NoData:
+			use.Value = &v.Value
+			use.Words = fmt.Sprintf("%s: it was %s, but the machine was short of CPU for %d %% of the run",
+				t.Words(), t.Measure.Unit.Format(v.Value), d.Report.StarvedPercent)
 		default:
 			use.Value, use.Outcome, use.Words = &v.Value, Crossed, fmt.Sprintf("%s: it was %s", t.Words(), t.Measure.Unit.Format(v.Value))
 			use.When = t.firstCrossed(d)
 		}
 		a.Thresholds = append(a.Thresholds, use)
 	}
+}
+
+// whenMissed is the outcome of a run that has missed the threshold. A starved run says nothing about
+// the server's speed.
+func (t Threshold) whenMissed(r *checkers.Report) string {
+	if r.IsMostlyStarved() && t.Measure.Unit.DependsOnSpeed() {
+		return NoData
+	}
+	return Crossed
 }
 
 // worst gives the crossed thresholds of an attempt, or else those without data; "" if all are met.

@@ -142,7 +142,7 @@ var firstBesideBaseline = []Part{upgradePart, clientsPart, randomPart, familiesP
 // byFirstTurn orders parts without a run in this hunt. After those that a verdict needs come those
 // that have waited longest, so that short hunts take turns.
 func (p *Plan) byFirstTurn(a, b *progress) int {
-	byNeed := byPlaceIn([]Part{defaultPart, searchPart, reducedPart}, a, b)
+	byNeed := byPlaceIn([]Part{defaultPart, shortPart, searchPart, reducedPart}, a, b)
 	order := cmp.Or(byNeed, a.lastRun.Compare(b.lastRun))
 	if p.baseline == nil {
 		return order
@@ -188,6 +188,11 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 		t.Length = p.searchLength(part)
 		t.needs = max(t.Length, part.usual)
 		if t.Length < quickSearch && part.today.begun > 0 { // it would hardly begin a sequence
+			return nil, ""
+		}
+	case shortPart: // it only stands in for a default run that does not fit into the hunt
+		whole := p.part(defaultPart)
+		if whole.today.begun > 0 || whole.needs() <= p.timeLeft() {
 			return nil, ""
 		}
 	case reducedPart:

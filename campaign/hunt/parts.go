@@ -15,6 +15,7 @@ const (
 	probePart    Part = "probe"
 	searchPart   Part = "search"
 	defaultPart  Part = "default run"
+	shortPart    Part = "short run"
 	reducedPart  Part = "reduced runs"
 	familiesPart Part = "request families"
 	clientsPart  Part = "real clients"
@@ -50,6 +51,7 @@ var parts = []partInfo{
 	{name: probePart, unit: "check", usual: 10 * time.Second, proof: "the probe"},
 	{name: searchPart, unit: "seed", share: 2, usual: 15 * time.Second, proof: "the search"},
 	{name: defaultPart, unit: "seed", share: 0.5, usual: 4 * time.Minute, proof: "a run under faults"},
+	{name: shortPart, unit: "seed", usual: time.Minute, proof: "a run under faults"},
 	{name: reducedPart, unit: huntreport.UnitOfReductions, share: 0.5, usual: 4 * time.Minute},
 	{name: familiesPart, unit: "seed", share: 1, usual: 3 * time.Minute},
 	{name: clientsPart, unit: "seed", share: 0.5, usual: 150 * time.Second},
@@ -62,6 +64,9 @@ var parts = []partInfo{
 	{name: repeatPart, unit: huntreport.UnitOfRepeats},
 	{name: comparePart, unit: huntreport.UnitOfRepeats},
 }
+
+// LeastToHold is the length of a hunt that has room for the probe, a quick search and the short run.
+const LeastToHold = 2 * time.Minute
 
 const (
 	// floorShare is what a part keeps of its share when it meets nothing new.

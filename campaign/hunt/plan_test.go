@@ -598,3 +598,14 @@ func TestAFindingOfTheSearchIsNotGoneByItsStepsAlone(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAShortHuntHoldsByTheShortRun(t *testing.T) {
+	for length, want := range map[time.Duration]int{LeastToHold: 1, 10 * time.Minute: 0} {
+		s := newFakeServer(t)
+		r := s.hunt(length)
+		isOther := func(task *Task) bool { return task.Part != shortPart }
+		if got := len(slices.DeleteFunc(s.tasks, isOther)); r.Verdict != listing.Holds || got != want {
+			t.Errorf("%s: %s with %d short runs, want %d: %s", length, r.Verdict, got, want, r.Sentence)
+		}
+	}
+}

@@ -71,7 +71,8 @@ func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 	if part.name == comparePart {
 		return p.rowOfComparisons(row), p.baseline != nil
 	}
-	if part.name == reducedPart && part.today.begun+row.AllRuns() == 0 {
+	isStandIn := part.name == reducedPart || part.name == shortPart
+	if isStandIn && part.today.begun+row.AllRuns() == 0 {
 		return row, false
 	}
 	if part.name == probePart && row.Judged() > 0 {

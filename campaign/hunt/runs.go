@@ -149,7 +149,7 @@ func (s *Server) scenarioOfStep(ctx context.Context, t Task) (*scenario.Scenario
 
 var builtInScenarios = map[Part]string{
 	searchPart: "search", defaultPart: "full", reducedPart: "full", oldAgePart: "old-age", upgradePart: "upgrade",
-	clientsPart: "clients",
+	clientsPart: "clients", shortPart: "restart-all",
 }
 
 // builtIn is the scenario of a part that has a built-in one, and the server that it starts.

@@ -63,7 +63,7 @@ func (t *Task) schedule() string {
 			return excerptPrefix + t.Repeat.Folder + " for " + t.Repeat.Words()
 		}
 		return t.repeatedSchedule
-	case defaultPart, reducedPart, clientsPart, upgradePart, oldAgePart, randomPart, pointsPart:
+	case defaultPart, shortPart, reducedPart, clientsPart, upgradePart, oldAgePart, randomPart, pointsPart:
 		return fmt.Sprintf("%s, seed %d, avoid %t, %s", t.kind(), t.Seed, t.Avoid, t.Reduction.words())
 	default:
 		return ""

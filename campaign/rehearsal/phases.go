@@ -84,8 +84,7 @@ type observation struct {
 	hasWeakAcks       bool
 	firstErrors       map[string]string // by client
 	wentBack          bool              // all nodes have had the old release again
-	// samples counts the measurements of the machine, and starved those in which it lacked CPU.
-	samples, starved int
+	starvedPercent    int               // the highest of the runs
 }
 
 // read adds a run.
@@ -96,14 +95,6 @@ func (o *observation) read(dir string, run *history.Run, names phaseNames) error
 		Fault: func(f *history.Fault) error {
 			if f.Proven() && f.Healed != 0 {
 				faults = append(faults, *f)
-			}
-			return nil
-		},
-		Metric: func(m *history.Metric) error {
-			const starvedFrom = 80 // percent, as for the checkers
-			o.samples++
-			if m.CPUPressure >= starvedFrom {
-				o.starved++
 			}
 			return nil
 		},
@@ -223,9 +214,9 @@ func (j *Job) describe(o *observation) {
 		r.Rollback = "it has worked after " + words.Duration(j.Stay) + " on " + j.Report.To
 	}
 	r.Remarks = slices.Concat(j.explainPauses(r.Phases), j.explainWeakAcks(r.Phases), compareLatencies(r.Phases))
-	if 3*o.starved > o.samples { // a starting node alone starves a small machine for a while
+	if o.starvedPercent > 33 { // a starting node alone starves a small machine for a while
 		r.Remarks = append(r.Remarks, fmt.Sprintf("This machine was short of CPU for %d %% of the rehearsal, which makes pauses longer. "+
-			"Stop other work on it, or take more cores.", 100*o.starved/o.samples))
+			"Stop other work on it, or take more cores.", o.starvedPercent))
 	}
 	for _, client := range slices.Sorted(maps.Keys(o.firstErrors)) {
 		r.Remarks = append(r.Remarks, client+" first saw: "+o.firstErrors[client])

@@ -196,11 +196,11 @@ func (j *Job) Rehearse(ctx context.Context, runs child.Runner, progress io.Write
 		if old.Config, err = j.configOf(j.oldFiles, nil); err != nil {
 			return err
 		}
-		if err := j.take(runs.Do(ctx, old, takes, progress), seen, ofOldSettings); err != nil {
+		if err := j.take(doUnlessSpoilt(ctx, runs, old, takes, progress), seen, ofOldSettings); err != nil {
 			return err
 		}
 	}
-	if err := j.take(runs.Do(ctx, spec, takes, progress), seen, ofChange); err != nil {
+	if err := j.take(doUnlessSpoilt(ctx, runs, spec, takes, progress), seen, ofChange); err != nil {
 		return err
 	}
 	j.describe(seen)
@@ -209,10 +209,20 @@ func (j *Job) Rehearse(ctx context.Context, runs child.Runner, progress io.Write
 	}
 	spec.Scenario, spec.YAML, spec.App = "", "", j.App
 	spec.App.Faults = []string{app.FaultUpgrade}
-	if err := j.take(runs.Do(ctx, spec, appTakes, progress), nil, ofProgram); err != nil {
+	if err := j.take(doUnlessSpoilt(ctx, runs, spec, appTakes, progress), nil, ofProgram); err != nil {
 		j.Report.Rehearsal.Gaps = append(j.Report.Rehearsal.Gaps, "your program has not run: "+err.Error())
 	}
 	return nil
+}
+
+// doUnlessSpoilt makes a run, and repeats it once if only a busy machine has kept it from a verdict.
+func doUnlessSpoilt(ctx context.Context, runs child.Runner, spec runspec.Spec, takes time.Duration, progress io.Writer) child.Result {
+	made := runs.Do(ctx, spec, takes, progress)
+	if made.Ending != child.Judged || !made.Report.IsSpoiltByMachine() {
+		return made
+	}
+	fmt.Fprintf(progress, "a busy machine has left the run %s without a verdict, so Soak repeats it once\n", made.Folder.Name())
+	return runs.Do(ctx, spec, takes, progress)
 }
 
 // purpose is what a run is made for.
@@ -273,6 +283,7 @@ func (j *Job) take(made child.Result, seen *observation, of purpose) error {
 		j.noteUntested(run.Server)
 		r.ReadLogErrors(made.Folder.Path(), run)
 	}
+	seen.starvedPercent = max(seen.starvedPercent, report.StarvedPercent)
 	return seen.read(made.Folder.Path(), run, j.phaseNames(of))
 }
 

@@ -66,6 +66,10 @@ type FaultHealed struct {
 // drain is left out.
 type EndNow struct{ Reason string }
 
+// MachineSlowed says how many times as long the loop's waits must be from now on, as other programs
+// take processor time away. The factor is 1 or more.
+type MachineSlowed struct{ Factor float64 }
+
 // ActorsStarted says that workloads run clients of their own. The final read then waits for them.
 type ActorsStarted struct {
 	Preparing bool // no fault may begin before ActorsReady
@@ -83,6 +87,7 @@ type ActorsFinished struct{}
 func (ActorsStarted) isInput()  {}
 func (ActorsReady) isInput()    {}
 func (ActorsFinished) isInput() {}
+func (MachineSlowed) isInput()  {}
 func (Tick) isInput()           {}
 func (ClusterStarted) isInput() {}
 func (EventSeen) isInput()      {}

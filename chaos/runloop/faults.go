@@ -406,12 +406,20 @@ func (l *Loop) advanceActive() {
 	}
 }
 
-// within is a bound that holds for the reference broker, as it is for the run's server.
+// within is a bound that holds for the reference broker, as it is for the run's server and machine.
 func (l *Loop) within(limit int64) int64 {
 	if l.c.Outside {
-		return servers.Slower * limit
+		limit *= servers.Slower
 	}
-	return limit
+	return l.stretched(limit)
+}
+
+// stretched extends a wait by the time that a busy machine takes away.
+func (l *Loop) stretched(wait int64) int64 {
+	if l.slowdown <= 1 {
+		return wait
+	}
+	return int64(float64(wait) * l.slowdown)
 }
 
 func (l *Loop) heal(st *step) {

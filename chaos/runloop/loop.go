@@ -115,6 +115,8 @@ type Loop struct {
 	lengthy   bool  // the scenario's clock waits for that
 	readyBy   int64 // when faults wait no longer for it; 0: unknown
 
+	slowdown float64 // the factor of the last MachineSlowed; 0 before
+
 	launched int64 // when ClusterStarted came, 0 before
 	view     view
 	polls    polls
@@ -189,6 +191,8 @@ func (l *Loop) Step(now int64, in Input) {
 		l.run.Final.Acting, l.preparing = true, in.Preparing
 		l.lengthy = in.Lengthy
 		l.readyBy = l.now + int64(in.Within)
+	case MachineSlowed:
+		l.slowdown = in.Factor
 	case ActorsReady:
 		l.preparing = false
 		l.run.Load.Ease(false)

@@ -100,14 +100,14 @@ func (l *Loop) checkService() {
 	}
 }
 
-// patienceOfService is what a server's own times ask for beyond the usual bound.
+// patienceOfService is what a server's own times and a busy machine ask for beyond the usual bound.
 func (l *Loop) patienceOfService() int64 {
 	session := int64(l.s.SessionTimeout)
 	needed := 3*session + int64(l.s.ElectionInterval)
 	if s := l.c.Server; s != nil {
 		needed = max(3*session, session+s.Failover+s.InSync, s.ReplicaLag*3/2+lingerMargin) + s.Slowness()
 	}
-	return max(0, needed-service.StopBound)
+	return l.stretched(max(needed, service.StopBound)) - service.StopBound
 }
 
 // awaitedService completes "waiting for …" if faults, or the end of the run, must wait for work

@@ -90,3 +90,15 @@ func TestAMachineThatWasFrozenIsNoStop(t *testing.T) {
 		t.Errorf("%+v", l.Stopped())
 	}
 }
+
+func TestABusyMachineExtendsTheWaitForService(t *testing.T) {
+	for factor, wantsStop := range map[float64]bool{1: true, 2: false} {
+		f := newFake(t, resolved(t, "healthy", scenario.Flags{Duration: 100 * time.Second}), 1)
+		f.loop.Step(f.now, MachineSlowed{Factor: factor})
+		writesFail(f, func(sinceStop int64) bool { return sinceStop < 70*second })
+		f.run(20 * time.Minute)
+		if hasStopped := f.loop.Stopped() != nil; hasStopped != wantsStop {
+			t.Errorf("with the factor %v, an outage of 70 s is a stop: %t", factor, hasStopped)
+		}
+	}
+}

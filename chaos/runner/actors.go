@@ -13,6 +13,7 @@ import (
 	"soak/chaos/loop"
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/internal/node/machine"
 	lanes "soak/workloads/lane"
 	"soak/workloads/lane/live"
 	"soak/workloads/workload"
@@ -200,7 +201,7 @@ func (a *actors) work(actor workload.Actor, start *workloadStart) error {
 	case <-a.life.Done():
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(a.life, actorFinish)
+	ctx, cancel := context.WithTimeout(a.life, machine.Stretch(actorFinish))
 	defer cancel()
 	if err := actor.Finish(ctx); err != nil && a.life.Err() == nil {
 		return fmt.Errorf("finishing: %w", err)

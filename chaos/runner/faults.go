@@ -12,6 +12,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/internal/node/machine"
 	"soak/servers"
 )
 
@@ -150,12 +151,12 @@ func (s *shell) heal(id int) {
 	}()
 }
 
-// patience is a bound that holds for the reference broker, as it is for the run's server.
+// patience is a bound that holds for the reference broker, as it is for the run's server and machine.
 func (s *shell) patience(bound time.Duration) time.Duration {
 	if s.o.Run.Outside() {
-		return servers.Slower * bound
+		bound *= servers.Slower
 	}
-	return bound
+	return machine.Stretch(bound)
 }
 
 // probeAll looks at every fault in effect that is not being looked at.
@@ -170,7 +171,7 @@ func (s *shell) probeAll() {
 }
 
 func (s *shell) probe(id int) probed {
-	ctx, cancel := context.WithTimeout(s.work, probeTimeout)
+	ctx, cancel := context.WithTimeout(s.work, machine.Stretch(probeTimeout))
 	defer cancel()
 	asked := s.now()
 	ev, err := s.cluster.Probe(ctx, id)

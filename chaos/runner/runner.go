@@ -151,6 +151,8 @@ type shell struct {
 	waited usage.CPUWait // by Soak itself
 	disk   *diskProbe    // nil where the disk is not probed
 
+	slowdown float64 // the factor that the loop knows
+
 	work       context.Context // of what an early end cuts short: the start, injections, probes
 	cancelWork context.CancelFunc
 	starting   sync.WaitGroup
@@ -188,6 +190,7 @@ func newShell(o Options) *shell {
 	base := time.Now()
 	s := &shell{o: o, in: newInbox(), actors: newActors(), now: func() int64 { return base.UnixNano() + int64(time.Since(base)) }}
 	s.win.start = s.now()
+	s.slowdown = 1
 	s.cpu.Percent(0) // the first second needs a reading to be compared with
 	s.faults.byID = make(map[int]*activeFault)
 	return s
@@ -469,9 +472,19 @@ func (s *shell) endNow(reason string, grace time.Duration) {
 // eachSecond measures, flushes, and probes what is active.
 func (s *shell) eachSecond() {
 	s.metric()
+	s.reportSlowdown()
 	s.probeAll()
 	s.settle()
 	s.checkRoom()
+}
+
+// reportSlowdown has the loop extend its waits on a busy machine.
+func (s *shell) reportSlowdown() {
+	factor := machine.StretchFactor()
+	if factor != s.slowdown {
+		s.slowdown = factor
+		s.step(runloop.MachineSlowed{Factor: factor})
+	}
 }
 
 func (s *shell) metric() {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/internal/concurrent"
+	"soak/internal/node/machine"
 )
 
 // A timeout alone cannot tell a wrong server from a slow one, or from a busy machine. So the probe
@@ -62,7 +63,7 @@ func (p *patience) now() time.Duration {
 		return longest * p.timeout
 	}
 	p.slow = slices.DeleteFunc(p.slow, func(step slowStep) bool { return time.Now().After(step.expires) })
-	wait := p.timeout
+	wait := machine.Stretch(p.timeout)
 	for _, step := range p.slow {
 		wait = max(wait, step.wait)
 	}
@@ -77,10 +78,10 @@ func (p *patience) exhausted(what string) *finding {
 	if p.quota != "" {
 		return untested("%s %v; %s", what, waited, p.quota)
 	}
-	if waited > p.timeout {
+	if waited > machine.Stretch(p.timeout) {
 		return untested("%s more than %v; the server is slow at other requests too", what, p.timeout)
 	}
-	return wrong("%s %v", what, p.timeout)
+	return wrong("%s %v", what, waited)
 }
 
 // bound ends a context when the patience does, which may grow meanwhile.

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/concurrent"
+	"soak/internal/node/machine"
 )
 
 // This file checks that heartbeats keep a member in its group. Under load, commits and rebalances
@@ -58,7 +59,7 @@ func (t *trial) shortSessions() []int64 {
 // outlastSession sends heartbeats until the member's first session is long over. Each one that
 // succeeds renews the lease from when it was sent, so a stall of either side accuses nobody.
 func (t *trial) outlastSession(m *member) error {
-	until := time.Now().Add(m.session.length + expiryLag)
+	until := time.Now().Add(m.session.length + machine.Stretch(expiryLag))
 	for time.Now().Before(until) {
 		sent := time.Now()
 		err := t.heartbeat(m)

@@ -75,10 +75,8 @@ func (s *samples) highestMean(since time.Time, of func(sample) *int64) (highest 
 	return highest, isMeasured
 }
 
-// WatchStarvation implements search.Inspectable, with the limits of the checkers. The machine's
-// pressure alone decides only where nodes cannot be measured.
+// WatchStarvation implements search.Inspectable, by the rule of the checkers.
 func (r *Real) WatchStarvation() (wasStarved func() bool) {
-	const starvedMachine, starvedNode, starvedSoak = 80, 50, 100 // percent
 	var pressure machine.Pressure
 	var soak usage.CPUWait
 	began := time.Now()
@@ -87,9 +85,14 @@ func (r *Real) WatchStarvation() (wasStarved func() bool) {
 	return func() bool {
 		ofNodes, isMeasured := r.nodes.samples.highestMean(began, func(x sample) *int64 { return x.cpuWait })
 		atNodes, _ := r.nodes.samples.highestMean(began, func(x sample) *int64 { return x.pressure })
-		ofSoak := soak.OwnPercent()
-		hasWaited := !isMeasured || ofNodes >= starvedNode || ofSoak != nil && *ofSoak >= starvedSoak
-		return hasWaited && max(pressure.Percent(time.Since(began)), int(atNodes)) >= starvedMachine
+		waits := history.UnmeasuredWaits(max(int64(pressure.Percent(time.Since(began))), atNodes))
+		if isMeasured {
+			waits.Node = ofNodes
+		}
+		if ofSoak := soak.OwnPercent(); ofSoak != nil {
+			waits.Runner = *ofSoak
+		}
+		return waits.IsStarved()
 	}
 }
 

@@ -16,6 +16,10 @@ const (
 	TransactionsPerSec Unit = "transactions/s"
 )
 
+// DependsOnSpeed reports whether a slow machine makes such a measure worse: a time, a rate, or the
+// share of operations that fail or time out.
+func (u Unit) DependsOnSpeed() bool { return u != Count && u != Bytes }
+
 // Better says which of two values of a measure is the better one.
 type Better int
 

@@ -57,7 +57,7 @@ func (r *trial) dealtWith() int {
 	r.passings.see(passing{time.Now(), last}, passed, r.boots)
 	for _, t := range missing {
 		p, is := r.passings.since[t.Number]
-		if !is || time.Since(p.at) < r.c.Patience || r.mayBeQueued(t, p) {
+		if !is || time.Since(p.at) < r.patience() || r.mayBeQueued(t, p) {
 			return t.Number - 1
 		}
 	}
@@ -79,7 +79,7 @@ func (r *trial) loses() bool {
 	}
 	lost := r.ledger.Missing(0, r.dealtWith()) != nil
 	_, moved := r.ledger.Behind(maxTokens)
-	return lost && time.Since(moved) < r.c.Patience/2
+	return lost && time.Since(moved) < r.patience()/2
 }
 
 func (r *trial) repeats() bool {
@@ -89,4 +89,4 @@ func (r *trial) repeats() bool {
 func (r *trial) surelyBroken() bool { return r.repeats() || r.loses() }
 
 // cutShort judges only what is known so far. The backlog is not lost.
-func (r *trial) cutShort() { r.decided, r.waited = r.dealtWith(), r.c.Patience }
+func (r *trial) cutShort() { r.decided, r.waited = r.dealtWith(), r.patience() }

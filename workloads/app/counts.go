@@ -191,11 +191,11 @@ func (r *trial) audit() (settled bool, err error) {
 		}
 		moved := s.stillest.After(roundBegan)
 		passed := round > 1 && moved && r.committedAll()
-		if s.reachedSince(began) || passed && time.Since(began) > r.c.Patience {
+		if s.reachedSince(began) || passed && time.Since(began) > r.patience() {
 			break
 		}
-		silent := !moved && min(time.Since(began), time.Since(s.stillest)) > r.c.Patience
-		if silent || time.Since(began) > longest*r.c.Patience {
+		silent := !moved && min(time.Since(began), time.Since(s.stillest)) > r.patience()
+		if silent || time.Since(began) > longest*r.patience() {
 			r.feeder.setMode(steady)
 			return false, nil
 		}
@@ -217,8 +217,8 @@ func (r *trial) countRound() (s standing, err error) {
 	// A key comes twice in a row, and the lanes of a round are shuffled.
 	records := lanes * (2*(r.input.keys+r.c.Partitions-1)/r.c.Partitions + 1)
 	began, written := time.Now(), r.feeder.add(records)+records
-	quiet := max(r.c.Patience/2, r.grace())
-	_, err = r.await(longest*r.c.Patience, func() bool {
+	quiet := max(r.patience()/2, r.grace())
+	_, err = r.await(longest*r.patience(), func() bool {
 		s = r.counts.standing()
 		still := min(time.Since(s.changed), time.Since(began))
 		return s.newest >= written && (s.reachedSince(began) && still > overshoot || still > quiet)

@@ -26,7 +26,7 @@ const (
 
 // requestWithin bounds the wait for a request that the application sends all the time.
 func (r *trial) requestWithin() time.Duration {
-	return max(2*r.interval, 2*r.ledger.Pace().Latency) + r.c.Patience/4
+	return max(2*r.interval, 2*r.ledger.Pace().Latency) + r.patience()/4
 }
 
 // lasting reports whether a request changes what outlives the application.
@@ -194,7 +194,7 @@ func (r *trial) slowOffsets(a *attempt) error {
 		return err
 	}
 	flows := r.flowsBeyond(r.ledger.Last())
-	_, err := r.await(r.c.Patience, func() bool { return fetches.Load() || flows() })
+	_, err := r.await(r.patience(), func() bool { return fetches.Load() || flows() })
 	a.rare = r.interval == 0 && !a.hit() // it has its own offsets, and asks only while it has none
 	return err
 }

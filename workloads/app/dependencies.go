@@ -305,6 +305,6 @@ func (r *trial) recovers(a *attempt) error {
 	a.ended = time.Now()
 	a.fault.HealAsked = a.ended.UnixNano()
 	a.mu.Unlock()
-	_, err := r.await(r.c.Patience/2, r.flowsBeyond(r.ledger.Last()))
+	_, err := r.await(r.patience()/2, r.flowsBeyond(r.ledger.Last()))
 	return err
 }

@@ -148,7 +148,7 @@ func (r *trial) startWithout(a *attempt, l link, cached bool) error {
 		}
 		return !flowing.IsZero() && time.Since(flowing) > r.requestWithin()
 	}
-	if err := r.outlast(func() bool { return a.hit() || spared() }, r.c.Patience, resets); err != nil {
+	if err := r.outlast(func() bool { return a.hit() || spared() }, r.patience(), resets); err != nil {
 		return err
 	}
 	if !a.hit() {

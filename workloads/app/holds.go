@@ -129,7 +129,7 @@ func (h hold) do(r *trial, a *attempt) error {
 			return err
 		}
 		r.feeder.setMode(steady)
-		if flowing, err := r.flows(r.ledger.Last(), r.c.Patience); !flowing {
+		if flowing, err := r.flows(r.ledger.Last(), r.patience()); !flowing {
 			return err
 		}
 	}

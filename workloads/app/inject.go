@@ -137,8 +137,8 @@ func (r *trial) inject() (err error) {
 	if err := r.conclude(); err != nil || !r.late || r.c.Expect == history.AtLeastOnce || r.broken() {
 		return err
 	}
-	r.env.Say("waiting %s for late duplicates (--patience)", round(r.c.Patience))
-	if err := r.pause(r.c.Patience); err != nil {
+	r.env.Say("waiting %s for late duplicates (--patience)", round(r.patience()))
+	if err := r.pause(r.patience()); err != nil {
 		return err
 	}
 	return r.conclude()
@@ -221,6 +221,6 @@ func (r *trial) try(s *step) (err error) {
 		if r.counts != nil {
 			return r.audit()
 		}
-		return r.flowsSince(since, r.ledger.Last(), r.c.Patience)
+		return r.flowsSince(since, r.ledger.Last(), r.patience())
 	})
 }

@@ -36,7 +36,7 @@ func (r *trial) complete() bool {
 }
 
 func (r *trial) awaitInstances() error {
-	if came, err := r.await(r.c.Patience, r.complete); came || err != nil {
+	if came, err := r.await(r.patience(), r.complete); came || err != nil {
 		return err
 	}
 	return &gaveUp{fmt.Sprintf("the %d instances have not formed a stable group", r.c.Instances),
@@ -86,7 +86,7 @@ func (r *trial) leaveAndJoin(a *attempt, b *boot, crashes bool) (err error) {
 	var since time.Time
 	tries := func() int { return len(r.exits) - exits }
 	was := 0
-	stays, err := r.await(r.c.Patience, func() bool {
+	stays, err := r.await(r.patience(), func() bool {
 		f := r.watch.Facts()
 		if tries() != was {
 			was, joins, since = tries(), f.Joins, time.Time{}
@@ -118,7 +118,7 @@ func (r *trial) rejoin(a *attempt) error {
 			}
 			return traffic.Action{Refuse: kerr.RebalanceInProgress.Code}
 		})
-		came, err := r.await(r.c.Patience, func() bool { return told.Load() != 0 && r.watch.Facts().Rejoined.UnixNano() > told.Load() })
+		came, err := r.await(r.patience(), func() bool { return told.Load() != 0 && r.watch.Facts().Rejoined.UnixNano() > told.Load() })
 		if end(); !came {
 			return err
 		}

@@ -14,6 +14,7 @@ import (
 	"soak/history"
 	"soak/internal/concurrent"
 	"soak/internal/kafka/tap"
+	"soak/internal/node/machine"
 	"soak/workloads/app/internal/child"
 	"soak/workloads/app/internal/ledger"
 	"soak/workloads/app/internal/token"
@@ -193,6 +194,9 @@ const (
 	longest = 5
 )
 
+// patience is the user's, with the time that a busy machine takes away from the application.
+func (r *trial) patience() time.Duration { return machine.Stretch(r.c.Patience) }
+
 // await reports whether something came about in time. Meanwhile it restarts an application that
 // exits.
 func (r *trial) await(within time.Duration, is func() bool) (bool, error) {
@@ -245,10 +249,10 @@ func (r *trial) ready() error {
 		return err
 	}
 	const soon = 15 * time.Second
-	flowing, err := r.flows(0, min(soon, r.c.Patience))
-	if err == nil && !flowing && r.c.Patience > soon {
+	flowing, err := r.flows(0, min(soon, r.patience()))
+	if err == nil && !flowing && r.patience() > soon {
 		r.env.Say("still waiting: %v", r.unready())
-		flowing, err = r.flows(0, r.c.Patience-soon)
+		flowing, err = r.flows(0, r.patience()-soon)
 	}
 	if err == nil && !flowing {
 		return r.unready()
@@ -283,7 +287,7 @@ func (r *trial) calm() error {
 	}
 	r.feeder.setMode(steady)
 	began := time.Now()
-	if _, err := r.await(longestCalm+r.c.Patience, func() bool {
+	if _, err := r.await(longestCalm+r.patience(), func() bool {
 		n, took := r.ledger.Pace().Out, time.Since(began)
 		enough := n >= calmTokens || n >= slowTokens && took > slowCalm || n >= fewestTokens && took > longestCalm
 		return enough && r.ledger.Samples(tokensOfSample) == r.input.owedSamples(&r.c)
@@ -326,7 +330,7 @@ func (r *trial) otherCopies(mark int, complete bool) error {
 		return err
 	}
 	was, changed := 0, time.Now()
-	_, err := r.await(r.c.Patience, func() bool {
+	_, err := r.await(r.patience(), func() bool {
 		even, copies := r.ledger.Even(mark)
 		if copies != was {
 			was, changed = copies, time.Now()
@@ -346,7 +350,7 @@ func (r *trial) firstCommits() error {
 	if f.Commits == 0 {
 		r.env.Say("waiting for the application's first commit")
 	}
-	if _, err := r.await(max(firstCommitWithin, r.c.Patience), func() bool {
+	if _, err := r.await(max(firstCommitWithin, r.patience()), func() bool {
 		f = r.watch.Facts()
 		measured := f.Commits >= 2 || f.Commits == 1 && (f.CommitGap > longInterval || time.Since(f.LastCommit) > 2*longInterval)
 		return measured && (len(r.c.Inputs) == 0 || len(r.polledCommits(f.Groups)) == len(r.c.Inputs)*r.c.Partitions)

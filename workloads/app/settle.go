@@ -27,7 +27,7 @@ func covers(commits []history.PartitionOffset, t ledger.Token) bool {
 
 // grace is how long workers and batches may reorder records in the ordinary way.
 func (r *trial) grace() time.Duration {
-	return max(r.c.Patience/10, 3*time.Second, min(2*r.ledger.Pace().Latency, r.c.Patience))
+	return max(r.patience()/10, 3*time.Second, min(2*r.ledger.Pace().Latency, r.patience()))
 }
 
 // outlook is what a wait for missing tokens depends on.
@@ -60,12 +60,12 @@ func (v *vigil) stalled(now time.Time) bool { return now.Sub(v.changed) > v.stal
 // settle waits until each token up to mark is out, or has been left behind for the whole patience.
 // It returns those that are missing. It gives up when nothing has changed for too long.
 func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settled bool, err error) {
-	v, said := vigil{patience: r.c.Patience, stall: r.c.Patience + r.interval}, false
+	v, said := vigil{patience: r.patience(), stall: r.patience() + r.interval}, false
 	if committed && r.c.Expect == history.AtMostOnce {
 		v.patience = r.grace() // nobody is accused of these
 	}
 	began := time.Now()
-	_, err = r.await(longest*r.c.Patience+r.interval, func() bool {
+	_, err = r.await(longest*r.patience()+r.interval, func() bool {
 		missing = r.ledger.Missing(0, mark)
 		o := outlook{missing: len(missing), boots: r.boots}
 		if len(missing) > 0 {
@@ -87,7 +87,7 @@ func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settle
 		if r.surelyBroken() && o.waiting > 0 && now.Sub(began) > r.grace()+r.interval {
 			return true
 		}
-		return settled || v.stalled(now) && now.Sub(r.ledger.CatchingUp()) > r.c.Patience
+		return settled || v.stalled(now) && now.Sub(r.ledger.CatchingUp()) > r.patience()
 	})
 	r.waited = v.patience
 	return missing, settled, err
@@ -109,9 +109,9 @@ func (r *trial) conclude() error {
 // decide finds how far a stalled application has got. What waits behind that is not lost.
 func (r *trial) decide() {
 	commits := r.polledCommits(r.watch.Facts().Groups)
-	r.decided, r.waited, r.stuck = r.ledger.Last(), r.c.Patience, true
+	r.decided, r.waited, r.stuck = r.ledger.Last(), r.patience(), true
 	for _, t := range r.ledger.Missing(0, r.decided) {
-		if !r.passed(t, commits) || time.Since(t.Began) < r.c.Patience {
+		if !r.passed(t, commits) || time.Since(t.Began) < r.patience() {
 			r.decided = t.Number - 1
 			return
 		}

@@ -33,7 +33,7 @@ func (r *trial) orRestart(when string, since time.Time, wait func(since time.Tim
 		Waited: time.Since(since), Detail: strings.Join(r.log.Last(hangLines), "\n"),
 	}
 	// An application that keeps exiting gets its restarts in production, too.
-	hangs := hang.Offsets != nil && r.outputs.lastFailure() == nil && time.Since(r.started) > r.c.Patience/2
+	hangs := hang.Offsets != nil && r.outputs.lastFailure() == nil && time.Since(r.started) > r.patience()/2
 	r.env.Say("the application has stalled %s: restarting it", when)
 	r.event(history.AppEventOp{Change: history.AppStalled, Boot: r.boots, Detail: when})
 	if err := r.crash(nil, nil); err != nil {
@@ -41,7 +41,7 @@ func (r *trial) orRestart(when string, since time.Time, wait func(since time.Tim
 	}
 	restarted := time.Now()
 	came, err := wait(restarted)
-	slowStart := starting && time.Since(restarted) > r.c.Patience/2 // the last may have been slower
+	slowStart := starting && time.Since(restarted) > r.patience()/2 // the last may have been slower
 	switch {
 	case err != nil:
 		return err
@@ -61,7 +61,7 @@ func (r *trial) orRestart(when string, since time.Time, wait func(since time.Tim
 
 // reportStall is for a stall that the user allows, or that may not have been the application's own.
 func (r *trial) reportStall(when string) {
-	what := fmt.Sprintf("stalled for %s %s, and went on only after a restart", r.c.Patience, when)
+	what := fmt.Sprintf("stalled for %s %s, and went on only after a restart", r.patience(), when)
 	if r.c.LivenessProbe {
 		r.app.Warnings = append(r.app.Warnings, "it "+what)
 		return
@@ -85,7 +85,7 @@ func (r *trial) silentLanes(mark int) (waiting []history.PartitionOffset) {
 	behind, moved := r.ledger.Behind(mark)
 	for _, lane := range behind {
 		p := r.ledger.Lanes[lane]
-		if at, has := first[p]; has && !sends[p] && time.Since(moved) >= r.c.Patience {
+		if at, has := first[p]; has && !sends[p] && time.Since(moved) >= r.patience() {
 			waiting = append(waiting, at)
 		}
 	}

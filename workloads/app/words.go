@@ -110,7 +110,7 @@ func (r *trial) checkDeadLetters(mark int) error {
 // stalled is no loss: the records still wait in the input.
 func (r *trial) stalled(when string) error {
 	return &gaveUp{
-		fmt.Sprintf("the application stalled %s: for %s it did not get through its input. Records that wait there are not lost", when, r.c.Patience),
+		fmt.Sprintf("the application stalled %s: for %s it did not get through its input. Records that wait there are not lost", when, r.patience()),
 		adviceLog + "; if it is only slow, give --patience more time",
 	}
 }

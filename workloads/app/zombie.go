@@ -48,7 +48,7 @@ func (r *trial) zombie(a *attempt) error {
 				return dependency.Action{}
 			}
 			freeze()
-			return dependency.Action{Delay: longest * r.c.Patience}
+			return dependency.Action{Delay: longest * r.patience()}
 		})
 		end = func() { endKafka(); endLink() }
 	default:
@@ -73,7 +73,7 @@ func (r *trial) zombie(a *attempt) error {
 		locked := len(r.links) > 0 && f.Joins > joins && time.Since(f.Rejoined) > lockedFor
 		return f.Writer == second.number || len(behind) < len(r.ledger.Lanes) && !produces || locked
 	}
-	switch r.until(r.c.Patience, func() bool { return works() || concurrent.IsClosed(second.process.Exited) }); {
+	switch r.until(r.patience(), func() bool { return works() || concurrent.IsClosed(second.process.Exited) }); {
 	case works():
 		r.until(time.Second, never) // for its other partitions
 		a.saw(1, "a second copy has taken over, and the first goes on with SIGCONT")
@@ -104,7 +104,7 @@ func (r *trial) thaw(a *attempt, old []*boot, release func()) {
 		return !slices.ContainsFunc(old, func(b *boot) bool { return !concurrent.IsClosed(b.process.Exited) })
 	}
 	if r.interval == 0 { // it makes no commits, so its writes are all that it can do
-		r.until(min(r.ledger.Pace().Latency, r.c.Patience), exited)
+		r.until(min(r.ledger.Pace().Latency, r.patience()), exited)
 		return
 	}
 	over := func() bool { return commits.state().over() || exited() && !commits.state().committed }

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
+	"soak/internal/node/machine"
 	"soak/workloads/workload"
 )
 
@@ -118,7 +119,7 @@ func (a *actor) Finish(ctx context.Context) error {
 // awaitGroups writes a last round, and returns the groups that have not copied it in time. A wait
 // counts only if the cluster has taken that round.
 func (a *actor) awaitGroups(ctx context.Context, groups []*copyGroup, isFresh bool) (behind []*copyGroup) {
-	ctx, cancel := context.WithTimeout(ctx, catchUpLimit)
+	ctx, cancel := context.WithTimeout(ctx, machine.Stretch(catchUpLimit))
 	defer cancel()
 	for _, g := range groups {
 		g.resetProgress()

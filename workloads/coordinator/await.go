@@ -12,6 +12,7 @@ import (
 	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/survey"
+	"soak/internal/node/machine"
 	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
@@ -44,7 +45,7 @@ func (p Probe) Fits(ctx context.Context) error {
 }
 
 func (p Probe) await(ctx context.Context, need workload.Feature, within time.Duration) error {
-	wait, cancel := context.WithTimeout(ctx, within)
+	wait, cancel := context.WithTimeout(ctx, machine.Stretch(within))
 	defer cancel()
 	var last error
 	for wait.Err() == nil {

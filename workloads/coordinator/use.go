@@ -13,6 +13,7 @@ import (
 	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/survey"
+	"soak/internal/node/machine"
 	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
@@ -30,7 +31,7 @@ const mostFatal = 3
 // A transaction is started with the offsets of a group, as it must leave no marker in a topic of
 // the run. Without withGroups, only its producer id is asked for.
 func (p Probe) Use(ctx context.Context, need workload.Feature, withGroups bool, within time.Duration) error {
-	wait, cancel := context.WithTimeout(ctx, within)
+	wait, cancel := context.WithTimeout(ctx, machine.Stretch(within))
 	defer cancel()
 	var last error
 	for fatal := 0; fatal < mostFatal; {

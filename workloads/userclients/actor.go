@@ -18,6 +18,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/clientlib"
+	"soak/internal/node/machine"
 	"soak/workloads/internal/groupinfo"
 	"soak/workloads/workload"
 )
@@ -86,7 +87,7 @@ func (a *actor) Run(ctx context.Context) error {
 }
 
 func await(ctx context.Context, limit time.Duration, isSo func() bool) bool {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, machine.Stretch(limit))
 	defer cancel()
 	for !isSo() {
 		if !workload.Sleep(ctx, lookEvery) {
@@ -184,7 +185,7 @@ func (a *actor) Finish(ctx context.Context) error {
 
 // readTopic counts each committed record.
 func (a *actor) readTopic(ctx context.Context) (map[recordID]int, error) {
-	ctx, cancel := context.WithTimeout(ctx, finishLimit)
+	ctx, cancel := context.WithTimeout(ctx, machine.Stretch(finishLimit))
 	defer cancel()
 	stored, unread := map[recordID]int{}, map[int32]int64{}
 	if !await(ctx, finishLimit, func() bool {

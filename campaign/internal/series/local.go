@@ -12,12 +12,18 @@ type Limits struct {
 	// Least is how many runs the Room admits without spare CPU time. It is for runs that tolerate a
 	// busy machine.
 	Least int
+	// IsBusy reports whether other programs slow the machine down. No run begins beside another one
+	// then. It may be nil.
+	IsBusy func() bool
 }
 
 // admit reports whether a run may begin beside so many others.
 func (l Limits) admit(others int) bool {
 	if others == 0 {
 		return true
+	}
+	if l.IsBusy != nil && l.IsBusy() {
+		return false
 	}
 	if l.Room == nil {
 		return others < l.Jobs

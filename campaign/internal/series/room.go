@@ -1,6 +1,9 @@
 package series
 
-import "soak/internal/node/machine"
+import (
+	"soak/history"
+	"soak/internal/node/machine"
+)
 
 // The machine's load is read once a second while runs are under way, so the first four are seconds.
 const (
@@ -9,14 +12,13 @@ const (
 	firstLook = 30
 	// settling is how long a new run is watched before the next one begins.
 	settling = 5
-	// starving is how long the pressure must be starvedPressure for the machine to count as starved.
+	// starving is how long the machine must be starved for the runs under way to count as starved.
 	starving = 10
 	// remembered is how long the cost of a run is averaged: about the length of one.
 	remembered = 120
 
-	// starvedPressure is the one from which checkers excuse a missed bound. No further run begins
-	// at highPressure, so that the machine stays well below it.
-	starvedPressure, highPressure = 80, 50
+	// No further run begins at highPressure, so that the machine stays well short of starvation.
+	highPressure = 50
 	// The shares of the cores that runs may fill. Without a true pressure, more is left for peaks.
 	usableShare, blindShare = 0.85, 0.6
 	// spareMemory stays free beside twice that of a run, which grows until it is judged.
@@ -62,7 +64,7 @@ func (r *Room) look(runs int) (starved bool) {
 	r.seconds = append(r.seconds[max(0, len(r.seconds)+1-remembered):], loadSample{l, runs})
 	r.sinceLast++
 	r.known = r.known || len(r.seconds) >= firstLook
-	return len(r.seconds) >= starving && r.pressure(starving) >= starvedPressure
+	return len(r.seconds) >= starving && history.UnmeasuredWaits(int64(r.pressure(starving))).IsStarved()
 }
 
 // pressure is the mean of the last n seconds.

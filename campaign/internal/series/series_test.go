@@ -54,6 +54,7 @@ func TestLocalKeepsItsLimits(t *testing.T) {
 	}{
 		"no limits":           {Limits{}, 1},
 		"three jobs":          {Limits{Jobs: 3}, 3},
+		"a busy machine":      {Limits{Jobs: 3, IsBusy: func() bool { return true }}, 1},
 		"a large machine":     {Limits{Room: roomOf(64)}, 5},
 		"two jobs, much room": {Limits{Jobs: 2, Room: roomOf(64)}, 2},
 		"three jobs, no room": {Limits{Jobs: 3, Room: roomOf(1)}, 1},

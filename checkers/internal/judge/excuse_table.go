@@ -479,18 +479,18 @@ func ExcuseTable() []excuseEntry {
 			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck, KindNeverWorks, KindStopped}),
 		},
 		{
-			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault stalled (docs/results.md#the-machine-stalls)",
+			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault stalled (docs/results.md#a-busy-machine)",
 			Place: "the machine, or that node", Until: "the stall ends",
 			Refuted: "the failures go on without a stall",
 			find:    (*Shared).findStall, Tolerated: kinds{KindFailingInQuiet},
 			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped}),
 		},
 		{
-			Excuse: ExcuseStarvation, Means: "while the time was lost, the CPU pressure was 80 % or more, and a node waited for a processor half of the time, or Soak all the time. A slow stop counts only that node's wait",
+			Excuse: ExcuseStarvation, Means: "the machine was starved while the time was lost, or for as long as the bound was missed (docs/results.md#a-busy-machine)",
 			Place: "who waited", Until: "the pressure falls",
-			Refuted:      "requests are refused at once, and no slow node explains that; or nobody waits more than while writes were quick (docs/results.md#the-machine-stalls)",
+			Refuted:      "requests are refused at once, and no slow node explains that",
 			find:         (*Shared).findStarvation,
-			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped, KindUnexpected}),
+			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped, KindUnexpected, KindMoveHeld}),
 		},
 		{
 			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that. Or work waited on an attached cluster, or on a server that promises no times",

@@ -17,6 +17,8 @@ const (
 	retryPause = 3 * NanosOfSecond
 	// mostOfTheTime, in percent, leaves room for a hiccup.
 	mostOfTheTime = 75
+	// longStall is too long for the aftermath of a pause, such as an election.
+	longStall = 40 * NanosOfSecond
 )
 
 // Pace keeps how quickly the requests of some work were answered, so that a slow server can be told
@@ -79,8 +81,8 @@ func (p *Pace) KeptGetting(w Window, code int16) bool {
 	return p.keptGetting(w, func(got int16) bool { return got == code })
 }
 
-// HasConstantError reports whether the work kept getting one error code, which a lack of processors
-// or of time does not explain. A slow node can cause some codes, but then it is writes that are
+// HasConstantError reports whether the work kept getting one error code, which a pause of the
+// machine does not explain. A slow node can cause some codes, but then it is writes that are
 // slow. So any code counts if writes themselves get it at once, throughout a long stall.
 func (p *Pace) HasConstantError(w Window) bool {
 	return p.keptGetting(w, func(code int16) bool { return isFinal(code) || p.ofWrites && w.Length() >= longStall })

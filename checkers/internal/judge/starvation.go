@@ -10,30 +10,6 @@ import (
 	"soak/history"
 )
 
-// A busy machine excuses only who lacked a processor. So the pressure of the machine must be high,
-// and a node or Soak must have waited. All numbers are means, in percent of the time.
-const (
-	// On two cores a JVM that starts gets to this pressure for seconds, but not for a bound's length.
-	starvedPressure = 80
-	// A node that waits less had a processor for most of the time that was lost.
-	starvedNode = 50
-	// Soak's clients are busy at any time, and their longer pauses are recorded as stalls. So they
-	// count only if a thread was always waiting.
-	starvedRunner = 100
-	// To serve nobody for a whole bound, a node must have had several threads waiting all the time.
-	starvedToAStop = 200
-	// Nodes wait more than before if their wait has grown by a quarter, or by this much. One more
-	// busy thread adds that on a starved machine.
-	furtherWait = 40
-)
-
-const (
-	// goodStretch is how long writes must have been quick to show what wait the nodes can bear.
-	goodStretch = 5 * NanosOfSecond
-	// longStall is too long for the aftermath of a peak of load, such as an election.
-	longStall = 40 * NanosOfSecond
-)
-
 // cpuSample is what one measurement says of processors.
 type cpuSample struct {
 	Window
@@ -77,15 +53,6 @@ func (x *cpuSample) longestWait(of []int32) (longest int64) {
 	return longest
 }
 
-// measuredWait is 0 for whoever was not measured. The pressure cannot stand in here, as it is 100 %
-// however much the load grows.
-func (x *cpuSample) measuredWait(id int32) int64 {
-	if int(id) >= len(x.waits) || x.waits[id] == nil {
-		return 0
-	}
-	return *x.waits[id]
-}
-
 // mean leaves out the time before the run, of which nothing is known. Within the run, time without
 // a measurement counts as idle.
 func (s *Shared) mean(w Window, of func(*cpuSample) int64) int64 {
@@ -101,98 +68,113 @@ func (s *Shared) mean(w Window, of func(*cpuSample) int64) int64 {
 	return sum / max(1, w.To-w.From)
 }
 
-// CPUWait is how long the most hindered of some nodes waited for a processor during a time, in
-// percent. Node 0 is Soak.
-func (s *Shared) CPUWait(w Window, nodes ...int32) int64 {
-	return s.mean(w, func(x *cpuSample) int64 { return x.longestWait(nodes) })
-}
-
 // Starvation finds that a node or Soak lacked a processor during a time. Any node counts, as each
-// may wait for the others.
+// may wait for the others. All checkers that judge a delay ask this.
 func (s *Shared) Starvation(w Window) (Grounds, bool) {
-	return s.starvationOf(w, func() bool {
-		if s.Run.Nodes == 0 || s.Traits().NodesUnseen { // they may be on this machine
-			return true
-		}
-		return s.CPUWait(w, s.Run.NodeIDs()...) >= starvedNode || s.CPUWait(w, 0) >= starvedRunner
-	})
+	if s.Run.Version == FirstOutside {
+		why := s.slowStart(w.From, w.To)
+		return Grounds{Excuse: ExcuseStarvation, Place: "the machine", Window: w, Why: why}, why != ""
+	}
+	return starvationBy(s.cpuWaits(w), w)
 }
 
-func (s *Shared) starvationOf(w Window, waited func() bool) (Grounds, bool) {
+// AppStarvation is Starvation for a user's application, whose own wait nobody measures.
+func (s *Shared) AppStarvation(w Window) (Grounds, bool) {
+	return starvationBy(history.UnmeasuredWaits(s.cpuWaits(w).Pressure), w)
+}
+
+func starvationBy(waits history.CPUWaits, w Window) (Grounds, bool) {
 	g := Grounds{Excuse: ExcuseStarvation, Place: "the machine", Window: w}
-	if s.Run.Version == FirstOutside {
-		g.Why = s.slowStart(w.From, w.To)
-		return g, g.Why != ""
+	if !waits.IsStarved() {
+		return g, false
 	}
+	g.Why = fmt.Sprintf("the machine was short of CPU meanwhile (CPU pressure %d %%): stop other work on it, or use more cores", waits.Pressure)
+	return g, true
+}
+
+func (s *Shared) cpuWaits(w Window) history.CPUWaits {
 	pressure := max(
 		s.mean(w, func(x *cpuSample) int64 { return x.pressure }),
 		s.mean(w, func(x *cpuSample) int64 { return x.atNodes }),
 	)
-	if pressure < starvedPressure || !waited() {
-		return g, false
+	if s.Run.Nodes == 0 || s.Traits().NodesUnseen { // they may be on this machine
+		return history.UnmeasuredWaits(pressure)
 	}
-	g.Why = fmt.Sprintf("the machine was short of CPU meanwhile (CPU pressure %d %%): stop other work on it, or use more cores", pressure)
-	return g, true
+	nodes, runner := s.Run.NodeIDs(), []int32{0}
+	return history.CPUWaits{
+		Pressure: pressure,
+		Node:     s.mean(w, func(x *cpuSample) int64 { return x.longestWait(nodes) }),
+		Runner:   s.mean(w, func(x *cpuSample) int64 { return x.longestWait(runner) }),
+	}
+}
+
+// starvedTimes are the parts of a time whose own measurement shows starvation.
+func (s *Shared) starvedTimes(w Window) (starved []Window) {
+	for i := range s.pressures {
+		part := s.pressures[i].Within(w)
+		if part.Length() > 0 && s.cpuWaits(part).IsStarved() {
+			starved = append(starved, part)
+		}
+	}
+	return starved
+}
+
+// StarvedPercent is the share of the whole run in which the machine was starved.
+func (s *Shared) StarvedPercent() int {
+	whole := s.inRun(Window{})
+	return int(100 * LengthOf(s.starvedTimes(whole)) / max(1, whole.Length()))
 }
 
 func (s *Shared) findStarvation(a *Anomaly) (Grounds, bool) {
-	switch {
-	case a.During == (Window{}):
-		return Grounds{}, false
-	case a.Kind == KindStopped:
-		g, starved := s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, s.Run.NodeIDs()...) >= starvedToAStop })
-		return g, starved && s.slowedDown(a.During, a.Pace)
-	case a.Kind == KindTxnOverdue, a.Kind == KindReaderStuck:
-		return s.StarvedWork(a.During, a.Pace)
-	case (a.Kind == KindNoWrites || a.Kind == KindStandstill) && s.writePace.keptGetting(a.During, isFinal):
-		return Grounds{}, false
-	case a.Kind == KindStopHung: // no client takes part in it
-		return s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, a.Nodes...) >= starvedNode })
+	work := a.Pace
+	if a.Kind == KindNoWrites || a.Kind == KindStandstill {
+		work = &s.writePace
 	}
-	return s.Starvation(a.During)
+	if a.During == (Window{}) || s.wasRefused(a.During, work) {
+		return Grounds{}, false
+	}
+	if g, starved := s.Starvation(a.During); starved {
+		return g, true
+	}
+	return s.starvedOverrun(a)
 }
 
-// StarvedWork is Starvation for everyday work that stood still. It explains only what is slow, and
-// slower than before. A start, a recovery or a compaction needs far more processor time than the
-// work before it, so those have only Starvation.
+// starvedOverrun is for work that has ended late, after a time that was only starved in part. It
+// finds that the work would have kept its bound without that part.
+func (s *Shared) starvedOverrun(a *Anomaly) (Grounds, bool) {
+	overrun := int64(a.Facts.Took - a.Facts.Bound)
+	if a.Facts.Unfinished || a.Facts.Bound == 0 || overrun <= 0 {
+		return Grounds{}, false
+	}
+	starved := s.starvedTimes(a.During)
+	if LengthOf(starved) < overrun {
+		return Grounds{}, false
+	}
+	g, _ := s.Starvation(starved[0])
+	g.Window = starved[0].Span(starved[len(starved)-1])
+	return g, true
+}
+
+// StarvedWork is Starvation for work whose pace is known.
 func (s *Shared) StarvedWork(w Window, work *Pace) (Grounds, bool) {
 	g, starved := s.Starvation(w)
-	return g, starved && s.slowedDown(w, work)
+	return g, starved && !s.wasRefused(w, work)
 }
 
-// slowedDown reports whether a lack of processors can be why some work stood still. A quick refusal
-// may follow from another node that is slow, so the plain writes of the same time are the control.
-func (s *Shared) slowedDown(w Window, work *Pace) bool {
-	writesWereQuick := s.writePace.mostly(w, s.writePace.succeeded)
-	switch {
-	case work.RefusedOutright(w), work.HasConstantError(w), writesWereQuick && work.RefusedAtOnce(w):
-		return false
-	case writesWereQuick, w.Length() >= longStall:
-		return s.waitedMore(w)
+// wasRefused reports whether work stood still because of quick errors, and not because of a delay.
+// Some of those may follow from another node that is slow, so the plain writes of the same time are
+// the control.
+func (s *Shared) wasRefused(w Window, work *Pace) bool {
+	if work.RefusedOutright(w) {
+		return true
 	}
-	return true
+	return work.RefusedAtOnce(w) && s.writePace.mostly(w, s.writePace.succeeded)
 }
 
 func (s *Shared) noteWrite(op *history.Operation) {
 	if op.Produce != nil && op.Produce.Acks != 0 && !op.Sticky() {
 		s.writePace.Add(op)
 	}
-}
-
-// waitedMore reports whether a node or Soak waited more for a processor than when writes were last
-// quick. It is true if that is unknown.
-func (s *Shared) waitedMore(w Window) bool {
-	good := s.writePace.quickIn(Window{To: w.From}, s.writePace.succeeded)
-	good = slices.DeleteFunc(good, func(x Window) bool { return x.Length() < goodStretch })
-	if len(good) == 0 || s.Run.Nodes == 0 || s.Traits().NodesUnseen {
-		return true
-	}
-	before := good[len(good)-1]
-	before.From = max(before.From, before.To-longStall)
-	return slices.ContainsFunc(append([]int32{0}, s.Run.NodeIDs()...), func(id int32) bool {
-		usual := s.mean(before, func(x *cpuSample) int64 { return x.measuredWait(id) })
-		return s.CPUWait(w, id) > max(starvedNode-1, usual+min(usual/4, furtherWait))
-	})
 }
 
 // StarvedBefore is starvation for an operation, which also suffers from the backlog of the seconds

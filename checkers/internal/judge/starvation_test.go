@@ -2,6 +2,7 @@ package judge_test
 
 import (
 	"testing"
+	"time"
 
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
@@ -113,6 +114,31 @@ func TestStarvationInAVirtualMachine(t *testing.T) {
 		}
 		if v := judgetest.Feed(liveness.Recovery.Make(shared), s); v.Outcome != want {
 			t.Errorf("a pressure of %d %%: %s, %s", pressure, v.Outcome, v.Reason)
+		}
+	}
+}
+
+// Some work has a bound of 20 s, and takes 30. The machine is starved only at its beginning.
+func TestStarvationCoversAsMuchDelayAsItHasLasted(t *testing.T) {
+	for name, c := range map[string]struct {
+		starvedFor   int64
+		isUnfinished bool
+		wantsExcuse  bool
+	}{
+		"as long as the overrun": {starvedFor: 10, wantsExcuse: true},
+		"a second less":          {starvedFor: 9},
+		"the work never ends":    {starvedFor: 10, isUnfinished: true},
+	} {
+		s, at := judgetest.ForeignRun()
+		shared := judgetest.Pressed(&s.Run, at(0), at(c.starvedFor), 100)
+		facts := judge.Facts{Bound: 20 * time.Second, Took: 30 * time.Second, Unfinished: c.isUnfinished}
+		late := judge.Anomaly{Violation: judge.Violation{Kind: judge.KindISRLate, Facts: facts}, During: judge.Window{From: at(0), To: at(30)}}
+		checker := judge.Base{Shared: shared}
+		if isExcused := !checker.Unexcused(late); isExcused != c.wantsExcuse {
+			t.Errorf("%s: excused is %t", name, isExcused)
+		}
+		if want := 100 * c.starvedFor * judge.NanosOfSecond / (shared.LoadEnd() - at(0)); shared.StarvedPercent() == 0 || int64(shared.StarvedPercent()) > want+1 {
+			t.Errorf("%s: %d %% of the run count as starved, want at most %d", name, shared.StarvedPercent(), want)
 		}
 	}
 }

@@ -71,5 +71,5 @@ func (h *heldMoves) end(p judge.Partition, until int64) {
 		p, judge.NodeNames(goal), time.Duration(took).Round(time.Millisecond), judge.NodeNames(state.Adding), judge.NodeNames(judge.Except(goal, state.ISR)))
 	v := judge.ShownBy(judge.KindMoveHeld, nil, judge.About(p).Overdue(heldBound, took), sentence, move.last.By)
 	v.Time = move.since + int64(heldBound)
-	h.of.Violate(v)
+	h.of.Suspect(judge.Anomaly{Violation: v, During: judge.Window{From: move.since, To: until}})
 }

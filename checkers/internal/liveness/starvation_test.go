@@ -46,8 +46,8 @@ func refusingJoins(seconds int, from, to float64) *busy {
 	return s
 }
 
-// Transactions stand still from second 30 on. Before that, the nodes waited 200 % of the time.
-func TestStarvationExplainsOnlyWhatIsSlowerThanBefore(t *testing.T) {
+// Transactions stand still from second 30 on, on a machine that is busy throughout.
+func TestStarvationExplainsADelayButNoRefusal(t *testing.T) {
 	const noResponse = 0
 	concurrent, loading := kerr.ConcurrentTransactions.Code, kerr.CoordinatorLoadInProgress.Code
 	for name, c := range map[string]struct {
@@ -57,15 +57,12 @@ func TestStarvationExplainsOnlyWhatIsSlowerThanBefore(t *testing.T) {
 		slowWrites bool
 		want       judge.Outcome
 	}{
-		"refused at once beside quick writes":      {concurrent, 55, 400, false, judge.Violated},
-		"refused at once behind slow writes":       {concurrent, 55, 400, true, judge.Inconclusive},
-		"a short time of slow writes":              {concurrent, 55, 200, true, judge.Inconclusive},
-		"a long time with the wait of before":      {concurrent, 75, 200, true, judge.Violated},
-		"a long time with a longer wait":           {concurrent, 75, 400, true, judge.Inconclusive},
-		"a coordinator loads, and waits more":      {loading, 55, 270, false, judge.Inconclusive},
-		"a coordinator loads, and waits no more":   {loading, 55, 210, false, judge.Violated},
-		"no response from nodes that wait more":    {noResponse, 55, 400, false, judge.Inconclusive},
-		"no response from nodes that wait as ever": {noResponse, 55, 200, false, judge.Violated},
+		"refused at once beside quick writes":     {concurrent, 55, 400, false, judge.Violated},
+		"refused at once behind slow writes":      {concurrent, 55, 400, true, judge.Inconclusive},
+		"a long time behind slow writes":          {concurrent, 75, 200, true, judge.Inconclusive},
+		"a coordinator loads, and waits":          {loading, 55, 200, false, judge.Inconclusive},
+		"no response from nodes that wait":        {noResponse, 55, 200, false, judge.Inconclusive},
+		"no response from nodes that do not wait": {noResponse, 55, 20, false, judge.Violated},
 	} {
 		s := newBusy(80, during("transactions", 30, c.until, c.code))
 		if c.slowWrites {

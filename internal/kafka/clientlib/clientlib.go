@@ -19,6 +19,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/kafkarelease"
+	"soak/internal/node/machine"
 )
 
 // The names of the libraries.
@@ -64,7 +65,7 @@ func (l Library) Absence() history.ClientResult {
 
 // Find looks for the library of one of Names.
 func Find(ctx context.Context, name string) Library {
-	ctx, cancel := context.WithTimeout(ctx, startWithin)
+	ctx, cancel := context.WithTimeout(ctx, machine.Stretch(startWithin))
 	defer cancel()
 	if name == Java {
 		return findJava(ctx)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"soak/internal/kafka/kafkarelease"
+	"soak/internal/node/machine"
 )
 
 // validator reads files of properties from its standard input, with a zero byte after each. It
@@ -58,7 +59,7 @@ func Refusals(
 		}
 		input.WriteString("\n\x00")
 	}
-	ctx, cancel := context.WithTimeout(ctx, validateWithin)
+	ctx, cancel := context.WithTimeout(ctx, machine.Stretch(validateWithin))
 	defer cancel()
 	jars := filepath.Join(home, kafkarelease.Libs, "*")
 	java := exec.CommandContext(ctx, "java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=OFF", "-cp", jars, program)

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/internal/node/machine"
 	"soak/internal/text/hinted"
 )
 
@@ -27,7 +28,7 @@ func TryJava(ctx context.Context, program, release string) (version string, err 
 	refused := func(why string) error {
 		return &hinted.Problem{Msg: "the program " + program + " " + why, Hint: installJava + ", or name it with --set java=FILE"}
 	}
-	trying, cancel := context.WithTimeout(ctx, javaTime)
+	trying, cancel := context.WithTimeout(ctx, machine.Stretch(javaTime))
 	defer cancel()
 	cmd := exec.CommandContext(trying, program, "-version")
 	cmd.WaitDelay = time.Second // a wrapper's child may keep the output open

@@ -1,10 +1,13 @@
 // Package machine measures how much room a machine has: its CPU pressure, its busy cores and its
 // free memory, within the limits of the container that Soak may run in. The runner records the
-// pressure, and a campaign decides by all three how many clusters run at once. It decides nothing.
+// pressure, and a campaign decides by all three how many clusters run at once.
 //
 //	meter := machine.NewMeter()
 //	time.Sleep(time.Second)
 //	load, err := meter.Read()
+//
+// Watch also measures how much other programs slow Soak down. While it does, Stretch extends a
+// timeout by the time that they take away.
 package machine
 
 import (
@@ -20,6 +23,7 @@ import (
 // Load is what a machine did between two readings.
 type Load struct {
 	Cores    float64 // that Soak may use
+	HasQuota bool    // Cores and Busy are those of Soak's container
 	Busy     float64 // cores
 	Pressure int     // see Pressure.Percent
 	Guessed  bool    // the pressure comes from the load average, which lags by a minute
@@ -52,6 +56,7 @@ func (m *Meter) Read() (Load, error) {
 	elapsed := max(now.Sub(m.last), 1)
 	l := Load{Cores: cores, Busy: float64(used-m.used) / float64(elapsed), Pressure: m.pressure.Percent(elapsed), Free: free}
 	l.Guessed = m.pressure.guessed
+	l.HasQuota = cores < float64(runtime.NumCPU())
 	m.last, m.used = now, used
 	return l, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -135,19 +136,12 @@ func (e *env) app(f *runFlags) (int, error) {
 	if err := setup.Place(e.stop.ctx); err != nil {
 		return 0, err
 	}
+	if err := e.watchMachine(); err != nil {
+		return 0, err
+	}
 	t := &task{env: e, flags: f, setup: setup, plan: setup.Scenario, driver: setup.Driver}
-	o := setup.Options(t.seed())
-	o.Command = e.args
-	r, err := run.New(o)
-	if err != nil {
-		return 0, err
-	}
-	e.cleanBefore(e.stop.ctx, t.driver, e.say)
-	if err := portsFree(f.App.Port, o.Plan.Nodes); err != nil {
-		return 0, err
-	}
-	e.say("starting %s with %s, on %s", cmp.Or(setup.Profile, "the reference cluster"), show.Plural(int64(o.Plan.Nodes), "node"), t.driver)
-	ended, err := t.carry(e.stop.ctx, r, run.Hooks{}, nil)
+	seed := t.seed()
+	ended, err := t.repeatIfSpoilt(func(notes []string) (outcome, error) { return t.testApp(seed, notes) })
 	if refused, is := errors.AsType[*app.StartError](err); is && len(refused.Lines) > 0 {
 		st := show.StyleOf(e.stderr, e.getenv)
 		fmt.Fprintln(e.stderr, "the application's last lines:")
@@ -156,4 +150,21 @@ func (e *env) app(f *runFlags) (int, error) {
 		}
 	}
 	return ended.exit, err
+}
+
+// testApp makes one run of the application. notes go into its description.
+func (t *task) testApp(seed uint64, notes []string) (outcome, error) {
+	o := t.setup.Options(seed)
+	o.Command = t.args
+	o.Notes = slices.Concat(notes, o.Notes)
+	r, err := run.New(o)
+	if err != nil {
+		return outcome{}, err
+	}
+	t.cleanBefore(t.stop.ctx, t.driver, t.say)
+	if err := portsFree(t.flags.App.Port, o.Plan.Nodes); err != nil {
+		return outcome{}, err
+	}
+	t.say("starting %s with %s, on %s", cmp.Or(t.setup.Profile, "the reference cluster"), show.Plural(int64(o.Plan.Nodes), "node"), t.driver)
+	return t.carry(t.stop.ctx, r, run.Hooks{}, nil)
 }

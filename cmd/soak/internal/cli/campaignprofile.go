@@ -150,6 +150,11 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	if !f.on.pods() {
+		if err := e.watchMachine(); err != nil {
+			return 0, err
+		}
+	}
 	if e.out = f.Dir; !ownFolder {
 		e.out += "-" + filepath.Base(c.profile)
 		if f.real.sweep.on {

@@ -54,6 +54,8 @@ type env struct {
 	exit   int      // of the command, where it gives no error
 	broken error    // the first error of writing to stdout
 
+	isWatchingMachine bool // see watchMachine
+
 	hasBegun       bool     // the command line has been accepted
 	isChild        bool     // a gate or a campaign has started this process for one run
 	saidOfSettings []string // the lines that sayOfSetup has printed
@@ -131,6 +133,10 @@ func Main(args []string, stdout, stderr io.Writer, getenv func(string) string) i
 	command, err := root.ExecuteC()
 	if err != nil && !e.hasBegun {
 		e.withdrawUnparsedOnError(command)
+	}
+	if overload, is := e.overload(); is && (err == nil || errors.Is(err, context.Canceled)) {
+		defer e.withdrawVerdict(overload.withHint())
+		return stronger(e.exit, e.fail(overload.withHint()))
 	}
 	if err != nil {
 		defer e.withdrawVerdict(err)

@@ -348,6 +348,9 @@ func (g *gateTask) onThisMachine(scenarios []*scenario.Scenario) (int, error) {
 	if g.jobs > 1 {
 		err = g.plan.CheckSpreadBudget(spread)
 	}
+	if err == nil && g.plan.StartsNodes() {
+		err = g.watchMachine()
+	}
 	if err == nil {
 		err = g.makeFolder(scenarios)
 	}

@@ -140,6 +140,11 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	if !f.on.pods() {
+		if err := e.watchMachine(); err != nil {
+			return 0, err
+		}
+	}
 	o := f.options
 	o.Dir = huntFolder(e.out, profile.Name)
 	o.Software, o.Label, o.Program = hunt.Software(profile), f.Label, e.program()
@@ -151,6 +156,9 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	server.Driver = strings.TrimPrefix(server.Driver, "auto")
 	o.ProbeFlags = server.Flags()
 	e.say("for %s; the page %s is renewed after each run", words.Duration(o.Time), filepath.Join(o.Dir, results.ReportFile))
+	if o.Time < hunt.LeastToHold {
+		e.note("this hunt can find bugs, but is too short to hold: that takes --time %s or more", words.Duration(hunt.LeastToHold))
+	}
 	view := watch.NewHunt(watch.Config{Stderr: e.stderr, Style: show.StyleOf(e.stderr, e.getenv), Quiet: e.quiet}, o.Time)
 	e.stop.counting(view.Found)
 	o.Observer = view

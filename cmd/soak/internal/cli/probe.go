@@ -147,6 +147,8 @@ func (e *env) probe(f *probeFlags) (int, error) {
 	do := e.probeStarted
 	if f.to.Given() {
 		do = e.probeRunning
+	} else if err := e.watchMachine(); err != nil {
+		return 0, err
 	}
 	report, err := do(f, s)
 	if e.stop.asked() {

@@ -249,6 +249,11 @@ func (e *env) run(f *runFlags) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	if setup.Driver != "sim" {
+		if err := e.watchMachine(); err != nil {
+			return 0, err
+		}
+	}
 	if e.countsCode {
 		counters, err := e.beginCoverage(*setup.Options(0).Server, e.out)
 		if err != nil {
@@ -296,6 +301,8 @@ func fatal(injected []string) func(checker string, v checkers.Violation) bool {
 type outcome struct {
 	exit    int
 	verdict checkers.Outcome
+	// spoiltRun is the folder of a run that is to be repeated. The other fields are zero then.
+	spoiltRun string
 }
 
 // repeat does the run several times and says how many ended how. The strongest finding is the set's.

@@ -22,9 +22,12 @@ const stopWithin = 8 * time.Second
 // stopper turns signals into the end of a run. The first ends the context: faults are healed, what there is is
 // collected and judged. The second ends the program at once; nodes end with it or are removed by the next start.
 type stopper struct {
-	ctx    context.Context // its cause is the signal
+	ctx    context.Context // its cause is the signal, or an overloadError
 	cancel context.CancelCauseFunc
-	sigs   chan os.Signal
+	// lifetime outlasts ctx: it ends only with the command.
+	lifetime    context.Context
+	endLifetime context.CancelFunc
+	sigs        chan os.Signal
 
 	mu    sync.Mutex
 	words string        // what the first signal is answered with
@@ -43,6 +46,7 @@ func newStopper(e *env) *stopper {
 	s := &stopper{sigs: make(chan os.Signal, 2), words: "stopping: healing faults, then judging the run (a second signal stops at once)", wait: stopWithin,
 		left: "stopped at once; soak clean removes what is left"}
 	s.ctx, s.cancel = context.WithCancelCause(consent.WithAsker(context.Background(), e.mayStart))
+	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
 	signal.Notify(s.sigs, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP) // a terminal that is closed sends SIGHUP
 
 	signal.Ignore(syscall.SIGPIPE) // a reader that has gone must not end a run that has a cluster to take down
@@ -128,20 +132,33 @@ func (s *stopper) signal() syscall.Signal {
 	return syscall.Signal(came)
 }
 
-// asked reports whether a signal came.
-func (s *stopper) asked() bool { return s.signal() != 0 }
+// overload is the error with which the machine has ended the work, if it has.
+func (s *stopper) overload() (overloadError, bool) {
+	return errors.AsType[overloadError](context.Cause(s.ctx))
+}
 
-// reason is the signal's name, "" if none came.
-func (s *stopper) reason() string { return unix.SignalName(s.signal()) }
+// asked reports whether a signal or an overloaded machine has ended the work.
+func (s *stopper) asked() bool { return s.reason() != "" }
+
+// reason names what has ended the work, such as a signal; "" if nothing has.
+func (s *stopper) reason() string {
+	if _, is := s.overload(); is {
+		return "an overloaded machine"
+	}
+	return unix.SignalName(s.signal())
+}
 
 // code is the exit code of a run that a signal ended: a violation that was found already comes first.
 func (s *stopper) code() int {
 	s.mu.Lock()
 	found := s.found
 	s.mu.Unlock()
+	_, isOverloaded := s.overload()
 	switch {
 	case found != nil && found() > 0:
 		return exitViolated
+	case isOverloaded:
+		return exitInconclusive
 	case s.signal() == syscall.SIGINT:
 		return exitInterrupt
 	}
@@ -160,4 +177,5 @@ func (s *stopper) close() {
 	signal.Stop(s.sigs)
 	close(s.sigs)
 	s.cancel(nil)
+	s.endLifetime()
 }

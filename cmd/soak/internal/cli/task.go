@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,6 +25,7 @@ import (
 	"soak/internal/text/exitcode"
 	"soak/internal/text/hinted"
 	"soak/results"
+	"soak/results/words"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -38,6 +40,7 @@ type task struct {
 
 	metrics       metrics.Server
 	nightViolated bool // in an earlier round
+	isRepeat      bool // of a run that the machine has spoilt
 }
 
 // packed reports whether the run's records are compressed, and its logs without what these hold.
@@ -64,9 +67,15 @@ func (t *task) seed() uint64 {
 // once does the run and judges it. An error means that there is nothing to judge: the run never began, or its folder
 // could not be written.
 func (t *task) once(nth int) (outcome, error) {
-	o := t.setup.Options(t.seed())
+	seed := t.seed()
+	return t.repeatIfSpoilt(func(notes []string) (outcome, error) { return t.runSeed(seed, nth, notes) })
+}
+
+func (t *task) runSeed(seed uint64, nth int, ofRepeat []string) (outcome, error) {
+	o := t.setup.Options(seed)
 	t.plan = o.Plan
 	notes := o.Notes
+	o.Notes = slices.Concat(ofRepeat, o.Notes)
 	o.FailFast = t.flags.FailFast
 	o.Command, o.Packed, o.Lean = t.args, t.packed(), t.flags.Records == recordsLean
 	if t.flags.repeat > 1 {
@@ -281,6 +290,10 @@ func (t *task) judge(r *run.Run) (outcome, error) {
 	}
 	if j.Beside != nil {
 		t.note("%v", j.Beside)
+	}
+	if t.mayRepeat() && trouble == nil && j.Report.IsSpoiltByMachine() && !t.hasOpenGap() {
+		t.note("a busy machine has left the run %s without a verdict, so Soak repeats it once: %s", r.Folder.Name(), words.Shorten(j.Report.Sentence, 300))
+		return outcome{spoiltRun: r.Folder.Name()}, t.broken
 	}
 	if len(r.Desc.Bugs) > 0 && j.Report.Outcome == checkers.Holds && !r.Desc.OnlySearches() {
 		t.note("the injected bug was reached, but no checker found it in this run: try another seed or more faults (soak selftest shows runs that find it)")

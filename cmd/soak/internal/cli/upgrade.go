@@ -151,6 +151,11 @@ func (e *env) upgrade(f *upgradeFlags) (_ int, err error) {
 			return 0, err
 		}
 	}
+	if !f.onlyPlans {
+		if err := e.watchMachine(); err != nil {
+			return 0, err
+		}
+	}
 	job, err := rehearsal.Plan(ctx, f.Request)
 	if err != nil {
 		return 0, err
