@@ -16,8 +16,8 @@ func BlamesMachine(excuses []Excuse) bool {
 func (r *Report) IsMostlyStarved() bool { return r.StarvedPercent >= 50 }
 
 // IsSpoiltByMachine reports whether the run lacks a verdict only because the machine was busy, so
-// that a repeat may have one. A mostly starved run can lack any evidence. In other runs, the machine
-// must be the excuse for each case that is left open.
+// that a repeat may have one. A mostly starved run can lack any evidence. In other runs, the
+// machine must be the excuse for each case that is left open.
 func (r *Report) IsSpoiltByMachine() bool {
 	if r.WithoutSettings().Outcome != Inconclusive {
 		return false

@@ -120,7 +120,7 @@ func (g *localPlan) nextAttempt(position int) Job {
 
 // Record adds a run to its repetition, and makes a retry the next due run. If other runs starved
 // it and it has found nothing, it is no attempt: it is made again, alone. So is one that passed
-// only because checkers excused a slow machine. If other programs starved it, it is made again once.
+// only because checkers excused a slow machine. One that other programs starved gets one repeat.
 func (g *localPlan) Record(run localRun, done Done, crowd series.Crowd) error {
 	g.underWay--
 	a := g.assess(run.Entry, done, g.o.Now())

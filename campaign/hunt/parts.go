@@ -65,7 +65,7 @@ var parts = []partInfo{
 	{name: comparePart, unit: huntreport.UnitOfRepeats},
 }
 
-// LeastToHold is the length of a hunt that has room for the probe, a quick search and the short run.
+// LeastToHold is the length of a hunt with room for the probe, a search and the short run.
 const LeastToHold = 2 * time.Minute
 
 const (

@@ -215,7 +215,7 @@ func (j *Job) Rehearse(ctx context.Context, runs child.Runner, progress io.Write
 	return nil
 }
 
-// doUnlessSpoilt makes a run, and repeats it once if only a busy machine has kept it from a verdict.
+// doUnlessSpoilt makes a run, and repeats it once if only a busy machine has spoilt it.
 func doUnlessSpoilt(ctx context.Context, runs child.Runner, spec runspec.Spec, takes time.Duration, progress io.Writer) child.Result {
 	made := runs.Do(ctx, spec, takes, progress)
 	if made.Ending != child.Judged || !made.Report.IsSpoiltByMachine() {

@@ -151,7 +151,7 @@ func (s *shell) heal(id int) {
 	}()
 }
 
-// patience is a bound that holds for the reference broker, as it is for the run's server and machine.
+// patience adapts a bound of the reference broker to the run's server and machine.
 func (s *shell) patience(bound time.Duration) time.Duration {
 	if s.o.Run.Outside() {
 		bound *= servers.Slower
