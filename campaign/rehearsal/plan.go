@@ -245,6 +245,9 @@ func (j *Job) askKafka(ctx context.Context, corrected *upgrade.Cluster) (before,
 	for i, release := range releases {
 		if errs[i] != nil {
 			what := fmt.Sprintf("Kafka %s has not validated the settings, which needs a JDK and Maven: %v", release, errs[i])
+			if errors.Is(errs[i], context.DeadlineExceeded) {
+				what = fmt.Sprintf("Kafka %s has not validated the settings in time: stop other work on this machine", release)
+			}
 			j.addGap(history.Gap{Name: "unjudged:validation", What: what})
 		}
 		for _, refusal := range refusals[i] {

@@ -21,6 +21,8 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 	switch {
 	case r.AtLimit():
 		return []string{r.Causes[0].Remedy}
+	case len(r.Gaps) == 0 && r.IsSpoiltByMachine():
+		return []string{"stop other work on this machine, or use more cores, and run again"}
 	case n.Run.HarnessError != "":
 		return []string{"fix what made the harness fail (soak doctor checks this machine), and run again"}
 	case n.Run.Server != nil && len(n.Run.Phases) > 0 && !n.Run.OnlySearches() && n.Run.Phase("steady").Name == "":

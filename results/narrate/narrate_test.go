@@ -88,3 +88,14 @@ func TestPossibleCausesAreListedAsAlternatives(t *testing.T) {
 		}
 	}
 }
+
+func TestAStarvedRunIsNotToldToRunLonger(t *testing.T) {
+	lacking := checkers.Verdict{Checker: checkers.Coverage, Outcome: checkers.Inconclusive, Reason: "intervals 7 of 10"}
+	for starved, blamesMachine := range map[int]bool{10: false, 90: true} {
+		r := &checkers.Report{Outcome: checkers.Inconclusive, Verdicts: []checkers.Verdict{lacking}, StarvedPercent: starved}
+		advice := strings.Join(Narrator{Run: &history.Run{}}.Advice(r), "; ")
+		if strings.Contains(advice, "other work") != blamesMachine {
+			t.Errorf("starved for %d %% of the run: %q", starved, advice)
+		}
+	}
+}

@@ -66,6 +66,9 @@ func Refusals(
 	java.Stdin, java.WaitDelay = strings.NewReader(input.String()), time.Second
 	output, err := java.CombinedOutput()
 	refusals, isComplete := parseRefusals(string(output), len(files))
+	if err != nil && ctx.Err() != nil { // Java was killed, so its own error says nothing
+		return nil, fmt.Errorf("validating the settings: %w", ctx.Err())
+	}
 	if err != nil || !isComplete {
 		return nil, fmt.Errorf("java did not validate them (%v): %.300s", err, strings.Join(strings.Fields(string(output)), " "))
 	}
