@@ -29,7 +29,7 @@ var blockages = []struct {
 	{
 		words: []string{
 			"was never read", "read back", "replicas read to their end", "was not read to its end",
-			"could not be read", "nodes described", "not seen to recover", "had not recovered", "never injected: no node was",
+			"could not be read", "nodes described", unrecovered, "had not recovered", "never injected: no node was",
 			"the final read of",
 		},
 		causes: (*part).keepsNodeFromServing,
@@ -39,6 +39,12 @@ var blockages = []struct {
 		causes: named("records-lost"),
 	},
 }
+
+// unrecovered is in the gap of a fault after which a node did not come back.
+const unrecovered = "not seen to recover"
+
+// lacksFaults matches the gaps of a schedule that did not come to its end.
+var lacksFaults = regexp.MustCompile(`^faults [a-z ]*[0-9]+ of [0-9]+$|never injected`)
 
 // restOfList stands for the gaps beyond those that a verdict lists. It goes with the listed ones.
 var restOfList = regexp.MustCompile(`^and [0-9,]+ more$`)
@@ -63,6 +69,15 @@ func (r *Report) IsOfFailure(gap Gap) bool {
 	if isAbout("interrupted") {
 		return false
 	}
+	if r.isUndecidedRepeat(gap) {
+		return true
+	}
+	if lacksFaults.MatchString(gap.What) { // the schedule waits in vain for a node that stays down
+		staysDown := func(other Gap) bool { return strings.Contains(other.What, unrecovered) }
+		if slices.ContainsFunc(r.AllGaps(), staysDown) && slices.ContainsFunc(r.parts(), (*part).keepsNodeFromServing) {
+			return true
+		}
+	}
 	isRestOfList := restOfList.MatchString(gap.What)
 	for _, b := range blockages {
 		isBlocked := slices.ContainsFunc(b.words, isAbout)
@@ -71,6 +86,21 @@ func (r *Report) IsOfFailure(gap Gap) bool {
 		}
 		if isBlocked && b.isExclusive {
 			return false
+		}
+	}
+	return false
+}
+
+// isUndecidedRepeat reports whether a gap is a further case of an outage that the run has proved
+// elsewhere. It would be accepted if it were a violation.
+func (r *Report) isUndecidedRepeat(gap Gap) bool {
+	for _, v := range r.Verdicts {
+		for _, x := range v.Excused {
+			isGap := x.Ruling == RulingInconclusive && x.Example != "" && strings.HasPrefix(gap.What, x.Example)
+			isProved := v.Totals.Kinds[x.Kind] > 0
+			if isGap && isProved && defectOf(partKey{checker: v.Checker, kind: x.Kind}).Harm == HarmOutage {
+				return true
+			}
 		}
 	}
 	return false

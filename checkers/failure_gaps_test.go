@@ -21,3 +21,26 @@ func TestAFailureExplainsOnlyTheGapsThatItCauses(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOutageExplainsItsOwnUndecidedCases(t *testing.T) {
+	for kind, want := range map[string]bool{"reader-stuck": true, "txn-overdue": false} {
+		r := reportOfViolations(t, "read-committed/reader-stuck@5")
+		r.Verdicts[0].Totals.Kinds = map[string]int64{"reader-stuck": 1}
+		r.Verdicts[0].Excused = []Excused{{Kind: kind, Ruling: RulingInconclusive, Example: "it waited"}}
+		gap := Gap{}
+		gap.What = "it waited; too little of that time was free of faults"
+		if got := r.IsOfFailure(gap); got != want {
+			t.Errorf("a stuck reader explains an undecided %s is %t", kind, got)
+		}
+	}
+}
+
+func TestACrashExplainsTooFewFaultsOnlyIfItsNodeStaysDown(t *testing.T) {
+	for other, want := range map[string]bool{"the cluster was " + unrecovered + " from fault 3": true, "intervals 7 of 10": false} {
+		r := reportOfViolations(t, "no-crash/panic@5")
+		r.Verdicts = append(r.Verdicts, Verdict{Checker: Coverage, Missing: []string{"faults 5 of 6", other}})
+		if got := r.IsOfFailure(r.AllGaps()[0]); got != want {
+			t.Errorf("beside %q, it is %t", other, got)
+		}
+	}
+}
