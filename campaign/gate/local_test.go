@@ -322,6 +322,7 @@ func TestAStarvedRunCrossesNoThresholdOfSpeed(t *testing.T) {
 	}{
 		"a time on an idle machine":  {"latency_p99", 10, Crossed},
 		"a time on a starved one":    {"latency_p99", 90, NoData},
+		"a count of failed records":  {"failed_records", 90, NoData},
 		"memory on the same machine": {"node_memory_max", 90, Crossed},
 	} {
 		at := slices.IndexFunc(measure.List(), func(m measure.Definition) bool { return m.Name == c.measure })

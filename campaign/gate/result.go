@@ -314,7 +314,7 @@ func (a *Attempt) thresholds(e *Entry, d Done) {
 // whenMissed is the outcome of a run that has missed the threshold. A starved run says nothing
 // about the server's speed.
 func (t Threshold) whenMissed(r *checkers.Report) string {
-	if r.IsMostlyStarved() && t.Measure.Unit.DependsOnSpeed() {
+	if r.IsMostlyStarved() && t.Measure.DependsOnSpeed() {
 		return NoData
 	}
 	return Crossed

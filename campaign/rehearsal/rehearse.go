@@ -18,6 +18,7 @@ import (
 	"soak/internal/input/runspec"
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/kafkafacts"
+	"soak/internal/node/machine"
 	"soak/internal/text/hinted"
 	"soak/results/known"
 	"soak/results/observe"
@@ -284,6 +285,9 @@ func (j *Job) take(made child.Result, seen *observation, of purpose) error {
 		r.ReadLogErrors(made.Folder.Path(), run)
 	}
 	seen.starvedPercent = max(seen.starvedPercent, report.StarvedPercent)
+	if slowdown := machine.StretchFactor(); report.IsMostlyStarved() && slowdown > 1 {
+		r.Slowdown = max(r.Slowdown, slowdown)
+	}
 	return seen.read(made.Folder.Path(), run, j.phaseNames(of))
 }
 

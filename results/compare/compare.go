@@ -73,6 +73,8 @@ type Row struct {
 	leap      string  // the worst values of both sides, if the measure has leapt (leaps.go)
 	corrected float64 // p after Holm's correction
 	least     float64 // the smallest p that so few samples could give at all, corrected in the same way
+
+	isStarved bool // the machine may have made the new value worse
 }
 
 // Result is what a comparison found.
@@ -152,6 +154,8 @@ func newRow(d measure.Definition, old, now []*Run) Row {
 		d.Better = measure.Neither
 	}
 	row := Row{Measure: d}
+	wasStarved := func(r *Run) bool { return r.Report != nil && r.Report.IsMostlyStarved() }
+	row.isStarved = d.DependsOnSpeed() && slices.ContainsFunc(now, wasStarved)
 	var first, second []float64
 	row.Old, first = side(d, old)
 	row.New, second = side(d, now)
@@ -228,6 +232,8 @@ func (r *Row) decide(threshold float64) {
 	switch {
 	case r.Measure.Better == measure.Neither:
 		r.Status = Shown
+	case regressed && r.isStarved:
+		r.Status, r.Why = Undecided, "worse, but the machine was short of CPU in a new run"
 	case regressed:
 		r.Status = Regression
 	case r.leap != "":

@@ -289,3 +289,21 @@ func TestResolvedNeedsEnoughCleanRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestAStarvedRunShowsNoRegressionOfSpeed(t *testing.T) {
+	dir := t.TempDir()
+	old := usual.make(t, dir)
+	for name, c := range map[string]struct {
+		change func(*shape)
+		want   Outcome
+	}{
+		"slower":      {func(s *shape) { s.latency = 3 * time.Millisecond }, Inconclusive},
+		"more memory": {func(s *shape) { s.memory = 150 << 20 }, Worse},
+	} {
+		now := with(c.change).make(t, dir)
+		now.Report.StarvedPercent = 90
+		if r := Compare([]*Run{old}, []*Run{now}, Options{Threshold: 0.10}); r.Outcome() != c.want {
+			t.Errorf("%s: outcome %d, want %d: %s", name, r.Outcome(), c.want, r.Sentence())
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package measure
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Unit of a measure's value.
 type Unit string
@@ -15,10 +18,6 @@ const (
 	OpsPerSec          Unit = "operations/s"
 	TransactionsPerSec Unit = "transactions/s"
 )
-
-// DependsOnSpeed reports whether a slow machine makes such a measure worse: a time, a rate, or the
-// share of operations that fail or time out.
-func (u Unit) DependsOnSpeed() bool { return u != Count && u != Bytes }
 
 // Better says which of two values of a measure is the better one.
 type Better int
@@ -47,6 +46,13 @@ type Definition struct {
 	Better Better
 	What   string // one sentence
 	Sample string // what its samples are values of: "window", "fault"; "": it has none
+}
+
+// DependsOnSpeed reports whether a slow machine can make the measure worse. That is true of all
+// that clients see, and not of settings or of the resources that a process holds.
+func (d Definition) DependsOnSpeed() bool {
+	isResource := strings.HasPrefix(d.Name, "node_") || strings.HasPrefix(d.Name, "runner_")
+	return !isResource && d.Name != UnsafeSettings
 }
 
 // Names of the measures.

@@ -20,6 +20,8 @@ type Rehearsal struct {
 	// Clients names each, with its library. HasWeakAcks says that a producer has acks=1 or acks=0.
 	Clients     []string `json:"clients,omitempty"`
 	HasWeakAcks bool     `json:"weak_acks,omitempty"`
+	// Slowdown is how many times as long work took, if other programs starved a run; else 0.
+	Slowdown float64 `json:"slowdown,omitempty"`
 	// Remarks explain the table: the setting behind a pause, or an error's text.
 	Remarks []string `json:"remarks,omitempty"`
 	// Failures are those of the checkers, unless they are accepted.
@@ -205,6 +207,8 @@ func (r *Rehearsal) judge(x row) (cell, condition string) {
 	for _, l := range r.Limits {
 		switch {
 		case l.Name != x.limit:
+		case r.machineExplains(l, x.value(worst)):
+			cell = overOnBusyMachine
 		case x.value(worst) >= l.Below:
 			return "OVER " + unit.Format(l.Below), fmt.Sprintf("%s is %s (%s), over your limit", x.title, unit.Format(x.value(worst)), worst.Name)
 		default:
@@ -215,6 +219,29 @@ func (r *Rehearsal) judge(x row) (cell, condition string) {
 		return "DECIDE", decideOnAcks("1")
 	}
 	return cell, ""
+}
+
+// overOnBusyMachine is the last cell of a row whose limit is not judged.
+const overOnBusyMachine = "over, on a busy machine"
+
+// machineExplains reports whether a value is over its limit, and other programs may have caused
+// that. They explain no loss, and no pause beyond their slowdown.
+func (r *Rehearsal) machineExplains(l Limit, value float64) bool {
+	if r.Slowdown == 0 || value < l.Below || l.IsOfLosses() {
+		return false
+	}
+	return l.Name != limitPause || value < l.Below*r.Slowdown
+}
+
+// allGaps adds the limits that a busy machine has left open.
+func (r *Rehearsal) allGaps() []string {
+	gaps := slices.Clone(r.Gaps)
+	for _, x := range r.rows() {
+		if cell, _ := r.judge(x); cell == overOnBusyMachine {
+			gaps = append(gaps, x.title+" is over your limit, but other programs have starved the rehearsal: stop them, and try again")
+		}
+	}
+	return gaps
 }
 
 // Table has a head with the phases, and a row for each measure.

@@ -86,7 +86,7 @@ func (r *Report) Conclude() {
 	}
 	gaps := r.Gaps
 	if r.Rehearsal != nil {
-		harm, gaps = append(harm, r.Rehearsal.conditions()...), slices.Concat(gaps, r.Rehearsal.Gaps)
+		harm, gaps = append(harm, r.Rehearsal.conditions()...), slices.Concat(gaps, r.Rehearsal.allGaps())
 	}
 	if len(r.WeakProducers) > 0 && !slices.Contains(harm, decideOnAcks("1")) {
 		harm = append(harm, decideOnAcks(r.WeakProducers[0].Acks))

@@ -88,3 +88,21 @@ func TestAGoNamesLongPausesAndErrors(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// Other programs have made all work take twice as long. The longest pause is 4 s.
+func TestABusyMachineLeavesALimitOpen(t *testing.T) {
+	for text, want := range map[string]string{
+		"pause<5s": "GO", "pause<3s": "INCONCLUSIVE", "pause<2s": "NOT YET", "lost<0.1%": "NOT YET",
+	} {
+		r := rehearsed()
+		r.Rehearsal.Slowdown = 2
+		if strings.HasPrefix(text, "lost") {
+			r.Rehearsal.Phases[1].LostWeak = 5
+		}
+		limit(t, r, text)
+		r.Conclude()
+		if r.Decision() != want {
+			t.Errorf("with the limit %s: %s %s, want %s", text, r.Decision(), r.Sentence(), want)
+		}
+	}
+}
