@@ -78,7 +78,7 @@ func (j *Job) correctionOf(ctx context.Context, all []upgrade.Finding, wants fun
 		CanRemove: func(node int, key string) bool {
 			n := j.cluster.Nodes[node]
 			if files == nil {
-				return upgrade.NewFile(properties.Line(key, n.Settings[key])).CanRemove(key)
+				return n.Masked[key] == "" && upgrade.NewFile(properties.Line(key, n.Settings[key])).CanRemove(key)
 			}
 			return !slices.ContainsFunc(n.Files, func(path string) bool { return !files[path].CanRemove(key) })
 		},
@@ -191,7 +191,7 @@ func (j *Job) sketch(edits []upgrade.Edit) string {
 		own := slices.DeleteFunc(slices.Clone(edits), func(e upgrade.Edit) bool { return e.Node != i })
 		edited := maps.Clone(n.Settings)
 		maps.DeleteFunc(edited, func(key, _ string) bool {
-			return !slices.ContainsFunc(own, func(e upgrade.Edit) bool { return e.Key == key })
+			return n.Masked[key] != "" || !slices.ContainsFunc(own, func(e upgrade.Edit) bool { return e.Key == key })
 		})
 		file := upgrade.NewFile(propertiesText(edited))
 		withName, _ := file.Diff(n.Name, own)

@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/internal/input/runspec"
+	"soak/internal/input/secret"
 	"soak/internal/kafka/kafkafacts"
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/hinted"
@@ -50,7 +51,8 @@ type Job struct {
 	Request
 	Report *upgradereport.Report
 
-	files, oldFiles *profiles.Files // of Config and Was
+	files, oldFiles *profiles.Files       // of Config and Was
+	screens         []func(string) string // hide the values of those files that may not be shown
 	cluster         *upgrade.Cluster
 	correction      correction
 	clients         userclients.Settings
@@ -85,6 +87,7 @@ func (j *Job) plan(ctx context.Context) error {
 		return err
 	}
 	j.cluster = launch.ClusterOf(files.Written)
+	j.screens = append(j.screens, files.Hide)
 	if j.Live != nil {
 		j.cluster.Topics, j.cluster.MetadataLevel = j.Live.Topics, j.Live.MetadataLevel
 	}
@@ -107,7 +110,25 @@ func (j *Job) plan(ctx context.Context) error {
 	for _, gap := range inspect.GapsOfFiles(files.Rules) {
 		j.addGap(gap)
 	}
+	j.hideValues()
 	return ctx.Err()
+}
+
+// hideValues is the plan's last step, as all judging needs the real values. The changes and the
+// patch quote only harmless ones.
+func (j *Job) hideValues() {
+	r := j.Report
+	r.Findings = secret.HiddenBy(j.hide, r.Findings)
+	r.Demands = secret.HiddenBy(j.hide, r.Demands)
+	r.Gaps = secret.HiddenBy(j.hide, r.Gaps)
+	r.Accepted = secret.HiddenBy(j.hide, r.Accepted)
+}
+
+func (j *Job) hide(text string) string {
+	for _, hide := range j.screens {
+		text = hide(text)
+	}
+	return text
 }
 
 // report lists the findings and the patch, and marks what that leaves to the user.
@@ -207,6 +228,7 @@ func (j *Job) splitOffOld(all []upgrade.Finding) (counted, old []upgrade.Finding
 	if err != nil {
 		return nil, nil, err
 	}
+	j.screens = append(j.screens, files.Hide)
 	comparison := j.cluster.Compare(launch.ClusterOf(files.Written))
 	j.Report.Changes = comparison.Changes()
 	before, err := j.findingsOf(j.oldFiles)
@@ -292,9 +314,19 @@ func (j *Job) noteAccepted(entry string) bool {
 	return entry != ""
 }
 
+// withoutAccepted takes entries that name the real value, and those that name it as it is shown.
 func (j *Job) withoutAccepted(findings []upgrade.Finding) []upgrade.Finding {
 	return slices.DeleteFunc(findings, func(f upgrade.Finding) bool {
-		ofSetting := observe.Run("", nil, checkers.OfSettings([]history.UnsafeSetting{f.UnsafeSetting})).Findings[0]
-		return f.Action == upgrade.Fix && j.accepts(&ofSetting, "")
+		if f.Action != upgrade.Fix {
+			return false
+		}
+		if j.noteAccepted(j.Known.Accept(failureOf(f.UnsafeSetting), "", time.Now()).By) {
+			return true
+		}
+		return j.accepts(failureOf(secret.HiddenBy(j.hide, f.UnsafeSetting)), "")
 	})
+}
+
+func failureOf(u history.UnsafeSetting) *failure.Finding {
+	return &observe.Run("", nil, checkers.OfSettings([]history.UnsafeSetting{u})).Findings[0]
 }

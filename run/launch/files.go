@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"soak/history"
+	"soak/internal/input/secret"
 	"soak/internal/kafka/kafkafacts"
 	"soak/internal/kafka/kafkarelease"
 	"soak/servers"
@@ -31,8 +32,14 @@ type FileReport struct {
 	ToCheck []string               `json:"to_check,omitempty"`
 	Written []profiles.WrittenNode `json:"-"`
 
+	// Hide takes the values that are not known to be harmless out of a text.
+	Hide func(text string) string `json:"-"`
+
 	variablePrefix string
 }
+
+// Shown is the report as it may be printed or stored.
+func (r *FileReport) Shown() *FileReport { return secret.HiddenBy(r.Hide, r) }
 
 var settingName = regexp.MustCompile(`\b[a-z][a-z0-9]*(\.[a-z0-9]+)+\b`)
 
@@ -52,7 +59,7 @@ func (r *FileReport) AsWritten(text string) string {
 var kafkaProfile = sync.OnceValue(func() servers.Profile { return profiles.BuiltIn(kafkarelease.Profile).Profile })
 
 // InspectFiles judges the files of --config without starting anything. release is the one that is
-// to start with them; "" leaves that to the files.
+// to start with them; "" leaves that to the files. The report quotes real values: print Shown.
 func InspectFiles(files *profiles.Files, release string) (*FileReport, error) {
 	l, err := profiles.LayFiles(kafkaProfile(), files, os.LookupEnv)
 	if err != nil {
@@ -70,7 +77,7 @@ func InspectFiles(files *profiles.Files, release string) (*FileReport, error) {
 func ClusterOf(nodes []profiles.WrittenNode) *upgrade.Cluster {
 	c := new(upgrade.Cluster)
 	for _, n := range nodes {
-		c.Nodes = append(c.Nodes, upgrade.Node{Name: n.Name, Settings: n.Settings, Digests: n.Digests, Unread: n.Unread, Files: n.Files, IsWhole: n.IsWhole})
+		c.Nodes = append(c.Nodes, upgrade.Node{Name: n.Name, Settings: n.Settings, Masked: n.Masked, Digests: n.Digests, Unread: n.Unread, Files: n.Files, IsWhole: n.IsWhole})
 	}
 	return c
 }
@@ -100,7 +107,7 @@ func (r *FileReport) addChanges(from, to string) {
 
 // judgeFiles takes the builds of Kafka that will start with the files.
 func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
-	r := &FileReport{Nodes: l.Nodes(), Assumed: l.Assumed(), Differences: l.Differences}
+	r := &FileReport{Nodes: l.Nodes(), Assumed: l.Assumed(), Differences: l.Differences, Hide: l.Hide}
 	d := inspect.Deployment{
 		Nodes:       l.OfEachNode(),
 		Brokers:     l.Brokers,

@@ -132,7 +132,7 @@ func (s *Setup) judgeSettings(p *servers.Profile) {
 	if !hasRules(p) {
 		return
 	}
-	r := judgeFiles(s.settings, s.buildsOf(p))
+	r := judgeFiles(s.settings, s.buildsOf(p)).Shown()
 	s.called.Unsafe, s.called.Rules = r.Unsafe, r.Rules
 	for _, text := range r.ToCheck {
 		s.Logf("settings: to check: %s", text)

@@ -14,7 +14,8 @@ import (
 	"soak/servers/profiles/internal/configfile"
 )
 
-// This file shows other packages the cluster that the user's files describe. It has no secrets.
+// This file shows other packages the cluster that the user's files describe. Rules need real
+// values, so what is made of them goes through Laid.Hide before it is printed or stored.
 
 // FileNode is a node of the user's cluster, or several that are alike.
 type FileNode struct {
@@ -114,7 +115,7 @@ func (l *Laid) Assumed() (all []string) {
 		}
 	}
 	slices.Sort(all)
-	return slices.Compact(all)
+	return secret.HiddenBy(l.Hide, slices.Compact(all))
 }
 
 // Release is the Kafka that the user's files name; "" if they name none.
@@ -242,11 +243,13 @@ func (l *Laid) hidesDefault(key string) (hides bool) {
 	return hides
 }
 
-// WrittenNode has all settings of a node. A value that may not be shown is secret.Placeholder or
-// ends with secret.Mask. One with a variable that this machine lacks has "${}".
+// WrittenNode has all settings of a node. A secret, or what may be one in a setting that Kafka does
+// not know, is secret.Placeholder. A value with a variable that this machine lacks has "${}".
 type WrittenNode struct {
 	Name     string
 	Settings map[string]string
+	// Masked has what may be shown of the other values that are not known to be harmless.
+	Masked map[string]string
 	// Digests tell whether two nodes have the same value, also where it is hidden.
 	Digests map[string][sha256.Size]byte
 	// Unread are the places of the lines that are no settings.
@@ -260,12 +263,19 @@ type WrittenNode struct {
 // AsWritten lists the user's nodes with the settings that a run would replace, too.
 func (l *Laid) AsWritten() (all []WrittenNode) {
 	for _, n := range l.nodes {
-		node := WrittenNode{Name: n.Name, Settings: map[string]string{}, Digests: n.Digests, Unread: n.Unread}
+		node := WrittenNode{Name: n.Name, Settings: map[string]string{}, Masked: map[string]string{}, Digests: n.Digests, Unread: n.Unread}
 		node.IsWhole = n.Literal && !n.Guessed && n.ID() != "" && n.Settings[kafkaRoles] != ""
 		for key := range n.Settings {
 			text := n.Outline(key)
-			if harmless.IsOpaque(key, text) || secret.Hide(text) != text || filledBy(l.nodes, key, secret.Concerns) {
+			masked, isMasked := n.Masked[key]
+			mayBeSecret := harmless.IsPassword(key) || (!harmless.IsKnown(key) && harmless.IsOpaque(key, text))
+			switch {
+			case mayBeSecret, secret.Hide(text) != text, filledBy(l.nodes, key, secret.Concerns):
 				text = secret.Placeholder
+			case harmless.IsOpaque(key, text):
+				node.Masked[key] = secret.Placeholder
+			case isMasked:
+				node.Masked[key] = masked.Shown
 			}
 			node.Settings[key] = text
 		}

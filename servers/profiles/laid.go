@@ -2,6 +2,7 @@ package profiles
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -45,6 +46,7 @@ type Laid struct {
 	Levels string
 
 	nodes     []configfile.Node
+	screen    harmless.Screen
 	uncounted servers.Unknown // why Brokers or Controllers is 0
 	plan      shape.Plan
 	lacks     []shape.Lack // why the plan is without some parts
@@ -89,7 +91,7 @@ func Lay(p servers.Profile, path string, lookup func(string) (string, bool)) (*L
 }
 
 // LayFiles is Lay for files that are judged more than once.
-func LayFiles(p servers.Profile, files *Files, lookup func(string) (string, bool)) (*Laid, error) {
+func LayFiles(p servers.Profile, files *Files, lookup func(string) (string, bool)) (_ *Laid, err error) {
 	if p.Settings.File == "" {
 		return nil, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s takes no file of settings", p.Name), Hint: "its section config says which of its files has them: soak profiles kafka shows one"}
 	}
@@ -99,6 +101,12 @@ func LayFiles(p servers.Profile, files *Files, lookup func(string) (string, bool
 		return nil, err
 	}
 	l := &Laid{File: path, Taken: map[string]string{}, Unsaid: map[string]string{}, nodes: nodes, spec: p.Settings, providers: map[string]string{}}
+	l.screen = screenOf(nodes)
+	defer func() {
+		if problem, is := errors.AsType[*yamlfile.Error](err); is {
+			problem.Msg, problem.Hint = l.Hide(problem.Msg), l.Hide(problem.Hint)
+		}
+	}()
 	l.countNodes()
 	if err := l.readShape(); err != nil && !files.MayBeBroken {
 		return nil, err
@@ -138,7 +146,7 @@ func LayFiles(p servers.Profile, files *Files, lookup func(string) (string, bool
 			return nil, &yamlfile.Error{File: path, Msg: key + " had a secret, which a run does not keep", Hint: "--config FILE, with your own file"}
 		}
 		if all[key] == notKept {
-			l.differ(history.SettingDifference{Kind: history.SettingUnset, Key: key, Detail: "Soak stores no value of a setting that Kafka does not know"})
+			l.differ(history.SettingDifference{Kind: history.SettingUnset, Key: key, Detail: whyNotKept})
 			continue
 		}
 		l.Taken[key] = all[key]
@@ -160,6 +168,7 @@ func LayFiles(p servers.Profile, files *Files, lookup func(string) (string, bool
 		return l, err
 	}
 	l.hideSecrets()
+	l.hideMasked()
 	return l, nil
 }
 

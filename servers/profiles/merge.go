@@ -169,6 +169,7 @@ func (l *Laid) noteLeftOut(n configfile.Node) {
 }
 
 func (l *Laid) differ(d history.SettingDifference) {
+	d.Wanted, d.Tested, d.Detail = l.Hide(d.Wanted), l.Hide(d.Tested), l.Hide(d.Detail)
 	if !slices.Contains(l.Differences, d) {
 		l.Differences = append(l.Differences, d)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/input/secret"
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/kafkarelease"
 	"soak/servers"
@@ -46,16 +47,18 @@ func (l *Laid) readShape() (err error) {
 	}
 	l.plan.Brokers, l.plan.Controllers = l.Brokers, l.Controllers
 	l.plan.DynamicQuorum = hasDynamicQuorum(l.nodes)
-	l.plan.BrokerRacks, l.plan.ControllerRacks = l.Racks()
+	brokers, controllers := l.Racks()
+	l.plan.BrokerRacks, l.plan.ControllerRacks = l.rackAliases(brokers), l.rackAliases(controllers)
 	return nil
 }
 
 // ShapeText is the part of Text that has the shape; "" if there is none.
 func (l *Laid) ShapeText() string {
-	if l.plan.String() == "" {
+	stored, _ := l.storedPlan()
+	if stored.String() == "" {
 		return ""
 	}
-	return "\n# The listeners, principals, racks and folders of those files.\n" + configfile.ShapePrefix + l.plan.String() + "\n"
+	return "\n# The listeners, principals, racks and folders of those files.\n" + configfile.ShapePrefix + stored.String() + "\n"
 }
 
 // Layout is the user's number of brokers and of dedicated controllers. Unless the files show the
@@ -97,7 +100,7 @@ func (l *Laid) Shape(p *servers.Profile, s Site) (words []string) {
 	for ; p != nil; p = p.Next {
 		reshape(p, cluster, format)
 	}
-	return words
+	return secret.HiddenBy(l.Hide, words)
 }
 
 func releaseOfLevels(levels string) string {

@@ -2,6 +2,7 @@ package profiles
 
 import (
 	"encoding/json"
+	"slices"
 
 	"soak/history"
 	"soak/internal/input/yamlfile"
@@ -11,11 +12,13 @@ import (
 // differencesText keeps, as comments, what the merged settings no longer show of the user's files.
 // Without it, a run from the stored settings could hold where the first one could not.
 func (l *Laid) differencesText() string {
-	if len(l.Differences) == 0 {
+	_, lacking := l.storedPlan()
+	differences := slices.Concat(l.Differences, lacking)
+	if len(differences) == 0 {
 		return ""
 	}
 	text := "\n# How these settings differ from the files that they came from. soak run --config reads this.\n"
-	for _, d := range l.Differences {
+	for _, d := range differences {
 		line, _ := json.Marshal(d) // strings and booleans cannot fail
 		text += configfile.RemarkPrefix + string(line) + "\n"
 	}

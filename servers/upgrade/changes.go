@@ -67,7 +67,9 @@ func (c Comparison) differs(node int, key string) bool {
 		return true
 	}
 	now, old := c.now.Nodes[node], c.old.Nodes[k]
-	return now.shown(key) != old.shown(key) || now.Digests[key] != old.Digests[key]
+	value, has := now.Settings[key]
+	oldValue, had := old.Settings[key]
+	return has != had || value != oldValue || now.Digests[key] != old.Digests[key]
 }
 
 func (n Node) shown(key string) string {
@@ -75,7 +77,7 @@ func (n Node) shown(key string) string {
 	if !has {
 		return "unset"
 	}
-	return strings.ReplaceAll(value, secret.Placeholder, secret.Mask)
+	return strings.ReplaceAll(cmp.Or(n.Masked[key], value), secret.Placeholder, secret.Mask)
 }
 
 // Changes lists what differs. It also has the changes of values that are hidden.

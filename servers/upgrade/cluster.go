@@ -23,11 +23,14 @@ type Cluster struct {
 	MetadataLevel int
 }
 
-// Node is a broker or a controller. A value that may not be shown is secret.Placeholder or ends
-// with secret.Mask, and one that comes from elsewhere has "${".
+// Node is a broker or a controller. A secret is secret.Placeholder, and a value that comes from
+// elsewhere has "${".
 type Node struct {
 	Name     string
 	Settings map[string]string
+	// Masked has what may be shown of the values that are not known to be harmless. That is
+	// secret.Placeholder, or ends with secret.Mask if the value has an unusual form.
+	Masked map[string]string
 	// Digests tell whether two nodes have the same value, also where it is hidden.
 	Digests map[string][sha256.Size]byte
 	// Unread are the places of the lines that are no settings.
@@ -42,8 +45,11 @@ func isOpaque(value string) bool {
 	return strings.Contains(value, secret.Placeholder) || strings.Contains(value, "${")
 }
 
-// isWhole reports whether a correction can use a value.
-func isWhole(value string) bool { return !isOpaque(value) && !strings.HasSuffix(value, secret.Mask) }
+// mayQuote reports whether a correction can use the value of a setting.
+func (c *Cluster) mayQuote(key string) bool {
+	isMasked := slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.Masked[key] != "" })
+	return !isMasked && !isOpaque(c.value(key))
+}
 
 // keys lists the settings of all nodes.
 func (c *Cluster) keys() []string {

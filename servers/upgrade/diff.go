@@ -29,8 +29,13 @@ func (f File) CanRemove(key string) bool {
 	return !slices.ContainsFunc(f.entries, func(e properties.Entry) bool {
 		startsLine := e.From == 0 || f.text[e.From-1] == '\n'
 		endsLine := e.To == len(f.text) || f.text[e.To-1] == '\n'
-		return e.Key == key && (!startsLine || !endsLine || !harmless.Line(e.Key, e.Value))
+		return e.Key == key && (!startsLine || !endsLine || !f.isHarmless(e))
 	})
+}
+
+func (f File) isHarmless(e properties.Entry) bool {
+	parts := e.Parts(f.text)
+	return harmless.Line(e.Key, e.Value) && harmless.Joined(e.Key, parts) == strings.Join(parts, "")
 }
 
 // Diff returns a patch for `patch -p0`, and the text after it. The patch is "" if nothing changes.

@@ -7,6 +7,7 @@
 //	edits, remaining := upgrade.Corrector{Judge: judge}.Correct(cluster.OfEachNode(from, to))
 //	patch, _ := upgrade.NewFile(text).Diff("server.properties", edits)
 //
-// It starts nothing, and shows no secret. What Kafka's jars show comes from package kafkafacts.
+// It starts nothing. Findings may quote real values, which the caller hides before any output.
+// What Kafka's jars show comes from package kafkafacts.
 // notes.go has what only Kafka's upgrade notes say.
 package upgrade

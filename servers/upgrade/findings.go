@@ -108,8 +108,8 @@ func (n Node) slips() (found []Finding) {
 	for _, place := range n.Unread {
 		found = append(found, finding(Check, kindNote, "a line", "is no setting, and is not shown", "see whether the line before "+place+" lacks a backslash"))
 	}
-	for _, key := range slices.Sorted(maps.Keys(n.Settings)) {
-		if strings.HasSuffix(n.Settings[key], secret.Mask) {
+	for _, key := range slices.Sorted(maps.Keys(n.Masked)) {
+		if strings.HasSuffix(n.Masked[key], secret.Mask) {
 			found = append(found, finding(Check, kindNote, key, "has unusual text in its value, which is not shown", "see whether a comment or the next line became a part of it"))
 		}
 	}
@@ -190,7 +190,7 @@ func (c *Cluster) removed(key, to string) Finding {
 // is left to the user.
 func (c *Cluster) moveValue(f *Finding, keys ...string) {
 	value := c.value(f.Remove)
-	if !isWhole(value) {
+	if !c.mayQuote(f.Remove) {
 		f.Remove = ""
 		return
 	}

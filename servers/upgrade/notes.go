@@ -80,11 +80,13 @@ func deprecated(key, fix string) func(*Cluster, string) []Finding {
 func (c *Cluster) jmxReporter(to string) []Finding {
 	const key, reporter = "metric.reporters", "org.apache.kafka.common.metrics.JmxReporter"
 	isOff := strings.EqualFold(c.value("auto.include.jmx.reporter"), "false")
-	if !c.has(key) || isOff || !isWhole(c.value(key)) || strings.Contains(c.value(key), reporter) {
+	if !c.has(key) || isOff || isOpaque(c.value(key)) || strings.Contains(c.value(key), reporter) {
 		return nil
 	}
 	f := finding(Fix, KindRemoved, key, "lacks JmxReporter, so Kafka "+to+" shows fewer metrics in JMX", "add "+reporter)
-	f.Set = map[string]string{key: strings.TrimPrefix(c.value(key)+","+reporter, ",")}
+	if c.mayQuote(key) {
+		f.Set = map[string]string{key: strings.TrimPrefix(c.value(key)+","+reporter, ",")}
+	}
 	return []Finding{f}
 }
 

@@ -114,7 +114,7 @@ func TestKafkaGetsNoSecretAndNoProvider(t *testing.T) {
 }
 
 func TestThePatchTakesTheLinesOfWhatItReplaces(t *testing.T) {
-	const file = "# a comment \\\nnum.io.thread : 1\\\n  6\nlog.segment.bytes=1\nlog.message.format.version=2.8\nlog.segment.bytes=5000\nsuper.users=User:a;\\"
+	const file = "# a comment \\\nnum.io.thread : \\\n  16\nlog.segment.bytes=1\nlog.message.format.version=2.8\nlog.segment.bytes=5000\nsuper.users=User:a;\\"
 	const want = "# a comment \\\nnum.io.threads=16\nlog.segment.bytes=1048576\nsuper.users=User:a;\\\n\nmin.insync.replicas=2\n"
 	_, got := NewFile(file).Diff("f", []Edit{
 		{Key: "num.io.threads", Value: "16", Replaces: "num.io.thread"}, {Key: "num.io.thread", Removes: true},

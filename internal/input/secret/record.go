@@ -10,25 +10,31 @@ import (
 //
 // Checkers rely on kinds, ids and topics. So a string of a named type stays, and a string that is
 // one name loses only a secret that no such name would hold by chance.
-func Hidden[T any](s *Set, record T) T {
-	if v, changed := s.hidden(reflect.ValueOf(&record).Elem()); changed {
+func Hidden[T any](s *Set, record T) T { return HiddenBy(s.hideField, record) }
+
+// HiddenBy is Hidden with another way to hide the secrets of a string.
+func HiddenBy[T any](hide func(string) string, record T) T {
+	if v, changed := rewrite(hide).apply(reflect.ValueOf(&record).Elem()); changed {
 		return v.Interface().(T)
 	}
 	return record
 }
 
-func (s *Set) hidden(v reflect.Value) (out reflect.Value, changed bool) {
+// rewrite changes each string of a record.
+type rewrite func(string) string
+
+func (f rewrite) apply(v reflect.Value) (out reflect.Value, changed bool) {
 	switch v.Kind() {
 	case reflect.String:
 		if v.Type() == reflect.TypeFor[string]() {
-			if text := s.hideField(v.String()); text != v.String() {
+			if text := f(v.String()); text != v.String() {
 				return reflect.ValueOf(text), true
 			}
 		}
 	case reflect.Interface:
-		return s.hidden(v.Elem())
+		return f.apply(v.Elem())
 	case reflect.Pointer:
-		if to, is := s.hidden(v.Elem()); is {
+		if to, is := f.apply(v.Elem()); is {
 			out = reflect.New(to.Type())
 			out.Elem().Set(to)
 		}
@@ -37,7 +43,7 @@ func (s *Set) hidden(v reflect.Value) (out reflect.Value, changed bool) {
 			if !v.Field(i).CanInterface() {
 				continue
 			}
-			if field, is := s.hidden(v.Field(i)); is {
+			if field, is := f.apply(v.Field(i)); is {
 				if !out.IsValid() {
 					out = reflect.New(v.Type()).Elem()
 					out.Set(v)
@@ -47,7 +53,7 @@ func (s *Set) hidden(v reflect.Value) (out reflect.Value, changed bool) {
 		}
 	case reflect.Slice:
 		for i := range v.Len() {
-			if element, is := s.hidden(v.Index(i)); is {
+			if element, is := f.apply(v.Index(i)); is {
 				if !out.IsValid() {
 					out = reflect.AppendSlice(reflect.Zero(v.Type()), v)
 				}
@@ -56,7 +62,7 @@ func (s *Set) hidden(v reflect.Value) (out reflect.Value, changed bool) {
 		}
 	case reflect.Map:
 		for key, value := range v.Seq2() {
-			if value, is := s.hidden(value); is {
+			if value, is := f.apply(value); is {
 				if !out.IsValid() {
 					out = reflect.MakeMap(v.Type())
 					for key, value := range v.Seq2() {

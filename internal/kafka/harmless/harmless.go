@@ -6,7 +6,8 @@
 //	harmless.Value("ssl.key.pasword", "hunter2")           // "***"
 //	harmless.Value("log.dirs", "/data ssl.key.password=x") // "/data ***"
 //
-// The readers of users' files call it, so that no later code gets the rest.
+// Its results are only for output. Rules and nodes get the real values, and a Screen then takes
+// those out of the texts that quote them.
 package harmless
 
 import (
@@ -62,6 +63,9 @@ func plainName(name string) string {
 // IsKnown reports whether some release of Kafka has a setting.
 func IsKnown(name string) bool { return types()[plainName(name)] != "" }
 
+// IsPassword reports whether Kafka calls a setting a password.
+func IsPassword(name string) bool { return types()[plainName(name)] == password }
+
 var withDots = strings.NewReplacer("_", ".", "-", ".")
 
 // meantType is the type of the setting that an unknown name nearly spells; "" if there is none.
@@ -105,7 +109,7 @@ var (
 	number   = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
 	quantity = regexp.MustCompile(`[._](ms|seconds|minutes|hours|bytes|size|count|threads|partitions|replicas|factor|isr|port|ratio)$`)
 	// freeText matches the known settings that may have a token in an address or a command.
-	freeText = regexp.MustCompile(`\.url$|\.cmd$|\.to\.local\.rules$|^sasl\.oauthbearer\.(client|assertion)\.`)
+	freeText = regexp.MustCompile(`\.url$|\.cmd$|\.to\.local\.rules$|^sasl\.oauthbearer\.(client|assertion|expected|scope$)`)
 )
 
 // IsOpaque reports whether no part of a value may be shown. That holds for a password, and for a
@@ -135,14 +139,50 @@ func Value(name, value string) string {
 	if grammar, hasOwn := grammars[plainName(name)]; hasOwn {
 		return cut(value, grammar)
 	}
+	if choices, isEnumeration := enumerations[plainName(name)]; isEnumeration {
+		return cut(value, choices)
+	}
+	if ofPaths.MatchString(name) {
+		return cut(value, pathList)
+	}
 	if kind := types()[plainName(name)]; kind == "boolean" || slices.Contains(numericTypes, kind) {
 		return cut(value, scalar)
 	}
 	return cut(value, plainList)
 }
 
+// Joined is Value for a value whose parts stand on several lines. A stray backslash joins any line
+// to a value, so a further line is shown only if it begins a new item of a list.
+func Joined(name string, parts []string) string {
+	value := strings.Join(parts, "")
+	shown := Value(name, value)
+	end := 0
+	for i, part := range parts {
+		isCut := shown != value && end >= len(shown)-len(secret.Mask)
+		if isCut {
+			break
+		}
+		if i > 0 && !beginsItem(name, value[:end], part) {
+			return value[:end] + secret.Mask
+		}
+		end += len(part)
+	}
+	return shown
+}
+
+// beginsItem reports whether a line goes on with a list as people write it.
+func beginsItem(name, before, line string) bool {
+	before, line = strings.TrimSpace(before), strings.TrimSpace(line)
+	if line == "" {
+		return true
+	}
+	isSeparated := before == "" || strings.ContainsAny(before[len(before)-1:]+line[:1], ",;")
+	_, isEnumeration := enumerations[plainName(name)]
+	return isSeparated && (isEnumeration || newItem.MatchString(line))
+}
+
 // List is Value for a list of words, addresses or paths, such as a client's bootstrap.servers.
-func List(value string) string { return cut(value, plainList) }
+func List(value string) string { return cut(value, pathList) }
 
 // Line reports whether a setting may be shown as it is written.
 func Line(name, value string) bool { return Name(name, value) && Value(name, value) == value }

@@ -38,3 +38,17 @@ func Entries(text string) (entries []Entry) {
 	}
 	return entries
 }
+
+var lineJoint = regexp.MustCompile(`\\(\r\n|\r|\n)[ \t\f]*`)
+
+// Parts splits the value where its lines were joined. text is the one that has the entry.
+func (e Entry) Parts(text string) []string {
+	const joint, escapedJoint = "\ue000", `\ue000` // a character for private use
+	marked := lineJoint.ReplaceAllLiteralString(text[e.From:e.To], escapedJoint)
+	parsed, _ := Parse([]byte(marked)) // without a result, the value counts as one part
+	parts := strings.Split(parsed[e.Key], joint)
+	if strings.TrimSpace(strings.Join(parts, "")) != strings.TrimSpace(e.Value) {
+		return []string{e.Value}
+	}
+	return parts
+}

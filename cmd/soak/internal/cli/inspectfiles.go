@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"soak/cmd/soak/internal/show"
+	"soak/history"
+	"soak/internal/input/secret"
 	"soak/results/known"
 	"soak/run/launch"
 	"soak/servers/inspect"
@@ -20,7 +22,9 @@ func (e *env) inspectFiles(config, release string, file *known.File) (int, error
 	if err != nil {
 		return 0, err
 	}
-	in := judgeInspection(file, r.Unsafe, inspect.GapsOfFiles(r.Rules))
+	unsafeSettings := asAccepted(file, r)
+	in := secret.HiddenBy(r.Hide, judgeInspection(file, unsafeSettings, inspect.GapsOfFiles(r.Rules)))
+	r = r.Shown()
 	e.keepInspection(in)
 	if e.json {
 		return in.Outcome.ExitCode(), e.printJSON(struct {
@@ -63,6 +67,18 @@ func (e *env) inspectFiles(config, release string, file *known.File) (int, error
 		in.Unjudged[i].What = r.AsWritten(gap.What)
 	}
 	return in.Outcome.ExitCode(), e.concludeInspection(in, filesVerdict(r))
+}
+
+// asAccepted names each unsafe setting as it is shown, unless an entry accepts its real value.
+func asAccepted(file *known.File, r *launch.FileReport) []history.UnsafeSetting {
+	all := slices.Clone(r.Unsafe)
+	for i, u := range all {
+		shown := r.Hide(u.Setting)
+		if shown != u.Setting && judgeInspection(file, all[i:i+1], nil).Accepted == nil {
+			all[i].Setting = shown
+		}
+	}
+	return all
 }
 
 // filesVerdict is the last line about files of settings.

@@ -22,6 +22,7 @@ import (
 	"soak/internal/input/localfile"
 	"soak/internal/input/userfile"
 	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/harmless"
 	"soak/workloads/connect/properties"
 )
 
@@ -36,7 +37,10 @@ type Node struct {
 	From map[string][]string
 	// Origin names the file or the image that each of Settings came from.
 	Origin map[string]string
-	// Digests tell whether two nodes have the same value, also where it is masked.
+	// Masked has what may be shown of the values that are not known to be harmless. It lacks the
+	// opaque values of unknown settings, which no rule reads.
+	Masked map[string]harmless.Masked
+	// Digests tell whether two nodes have the same value, also where it is a secret.
 	Digests map[string][sha256.Size]byte
 	// Unread are the places of the lines that are no settings, and may be parts of a secret.
 	Unread []string

@@ -87,6 +87,9 @@ func asWritten(key string) bool {
 	return slices.Contains(harmless, rest) || prefix != "" && rest == "num.network.threads"
 }
 
+// NamesListeners reports whether a plan takes the names of the listeners from a setting.
+func NamesListeners(key string) bool { return key == keyListeners || key == keyAdvertised }
+
 func list(text string) (items []string) {
 	for item := range strings.SplitSeq(text, ",") {
 		if item = strings.TrimSpace(item); item != "" {
