@@ -280,3 +280,19 @@ func TestADroppedPropertyIsAGapOfTheRehearsal(t *testing.T) {
 		t.Errorf("the gaps are %q", j.Report.Gaps)
 	}
 }
+
+func TestAPatchArmsNoCountOfReplicasAndStartsNoDeletion(t *testing.T) {
+	withoutKafka(t)
+	for line, key := range map[string]string{
+		"offsets.topic.replication.facter=5": "offsets.topic.replication.factor",
+		"transaction.state.log.min.isrs=3":   "transaction.state.log.min.isr",
+		"log.cleaner.enable=false":           "log.cleaner.enable",
+		"log.cleaner.threads=-1":             "log.cleaner.threads",
+		"log.segment.delete.delay.ms=-1":     "log.segment.delete.delay.ms",
+	} {
+		j := planOfNodes(t, line)
+		if strings.Contains(j.Report.Patch, key+"=") || len(j.Report.ByHand()) == 0 {
+			t.Errorf("%s: by hand are %q, and the patch is\n%s", line, j.Report.ByHand(), j.Report.Patch)
+		}
+	}
+}

@@ -20,10 +20,11 @@ type Edit struct {
 	Replaces string
 }
 
-// protected matches the settings that say who a node is, where it and its data are, and how long
-// data stays. No rule knows which value of these the user's cluster depends on.
+// protected matches the settings that say who a node is, where it and its data are, and when
+// data is deleted. No rule knows which value of these the user's cluster depends on.
 var protected = regexp.MustCompile(`\.id$|^process\.roles$|rack|\.dirs?$|listener|quorum\.(voters|bootstrap)|^zookeeper\.connect$|` +
-	`host\.name$|port$|\.url$|retention|cleanup\.policy$|expir|compaction|^log\.roll\.|^remote\.log\.(storage|copy|delete)`)
+	`host\.name$|port$|\.url$|retention|cleanup\.policy$|expir|compaction|^log\.roll\.|^remote\.log\.(storage|copy)|` +
+	`^log\.cleaner\.|delete|timestamp\.type$`)
 
 func isProtected(key string) bool { return harmless.IsKnown(key) && protected.MatchString(key) }
 

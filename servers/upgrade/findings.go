@@ -225,17 +225,15 @@ func (c *Cluster) unknown(key string, release *kafkafacts.Release) Finding {
 	return f
 }
 
-var (
-	ofReplicas = regexp.MustCompile(`(replication\.factor|min\.isr|min\.insync\.replicas)$`)
-	ofCapacity = regexp.MustCompile(`^num\..*(threads|fetchers)|^socket\..*buffer\.bytes$`)
-)
+var ofCapacity = regexp.MustCompile(`^num\..*(threads|fetchers)|^socket\..*buffer\.bytes$`)
 
 // mayTakeEffect reports whether a patch may put a value in force that the broker has ignored so
-// far. It must be the default, more capacity than that, or a count of replicas, which rules judge.
+// far. It must be the default, or more capacity than that. A count of replicas is neither: the
+// cluster may have too few brokers for it.
 func mayTakeEffect(key, value string, setting kafkafacts.Setting) bool {
 	atLeastDefault := kafkafacts.Setting{Lowest: setting.Default}
 	isMore := ofCapacity.MatchString(key) && atLeastDefault.Nearest(value) == ""
-	return strings.EqualFold(value, setting.Default) || isMore || ofReplicas.MatchString(key)
+	return strings.EqualFold(value, setting.Default) || isMore
 }
 
 // brokerNames has the settings of topics whose default a broker does not have as "log." and their
