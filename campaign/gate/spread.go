@@ -19,8 +19,8 @@ type Spread struct {
 	// Turn tells jobs apart that are not made at the same time. It may be nil.
 	Turn func(Job) string
 	// Do makes one attempt at each of these jobs, and calls ended once for each. It begins no run that
-	// does not fit the time budget.
-	Do func(attempt int, jobs []int, ended func(job int, r Returned) error) error
+	// does not fit the time budget. keptSeeds has the seeds of jobs that may not draw a new one.
+	Do func(attempt int, jobs []int, keptSeeds map[int]uint64, ended func(job int, r Returned) error) error
 }
 
 // Returned is what came back of a run on another machine.
@@ -119,11 +119,23 @@ func (g *gateProgress) runElsewhere(s Spread) error {
 			return err
 		}
 		attempt++
-		if err := s.Do(attempt, wave, ended); err != nil {
+		if err := s.Do(attempt, wave, g.keptSeeds(wave), ended); err != nil {
 			return errors.Join(err, g.save())
 		}
 		return nil
 	})
+}
+
+// keptSeeds returns, by position, the seeds that retries must take over from the last attempt.
+func (g *gateProgress) keptSeeds(positions []int) map[int]uint64 {
+	seeds := map[int]uint64{}
+	for _, position := range positions {
+		rep := &g.result.Repetitions[position]
+		if len(rep.Attempts) > 0 && rep.mustKeepSeed() {
+			seeds[position] = rep.Attempts[len(rep.Attempts)-1].Seed
+		}
+	}
+	return seeds
 }
 
 // Next takes the first due run. Its machine decides whether it fits the time budget.

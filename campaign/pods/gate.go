@@ -138,8 +138,17 @@ func (g *Gate) Spread(ctx context.Context, s *Session, returned func(gate.Job, g
 	g.returned = returned
 	return gate.Spread{
 		Takes: g.Takes, Turn: g.image, Width: g.on.Parallelism, Started: s.Started,
-		Do: func(attempt int, due []int, ended func(int, gate.Returned) error) error {
+		Do: func(attempt int, due []int, keptSeeds map[int]uint64, ended func(int, gate.Returned) error) error {
 			g.salt, g.ended = s.Salt, ended
+			g.spec.keptSeeds = keptSeeds
+			s.Given = nil
+			if len(keptSeeds) > 0 {
+				given, err := json.Marshal(keptSeeds)
+				if err != nil {
+					return err
+				}
+				s.Given = given
+			}
 			units := make([]int, len(due))
 			for i, position := range due {
 				units[i] = (attempt-1)*len(g.all) + position

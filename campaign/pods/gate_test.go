@@ -25,8 +25,8 @@ import (
 )
 
 // storedRun makes the folder of a run without records that has come to an outcome.
-func storedRun(t *testing.T, outcome checkers.Outcome, interrupted string) (*results.Folder, error) {
-	run := &history.Run{Format: 1, Scenario: "s", Driver: "process", Interrupted: interrupted}
+func storedRun(t *testing.T, seed uint64, outcome checkers.Outcome, interrupted string) (*results.Folder, error) {
+	run := &history.Run{Format: 1, Scenario: "s", Driver: "process", Seed: seed, Interrupted: interrupted}
 	f, err := results.Create(t.TempDir(), "s", run)
 	if err != nil {
 		return nil, err
@@ -39,10 +39,26 @@ func storedRun(t *testing.T, outcome checkers.Outcome, interrupted string) (*res
 	return f, err
 }
 
+// addUndecidedCase gives a stored run a reader that may have been stuck.
+func addUndecidedCase(t *testing.T, f *results.Folder) {
+	const verdicts = `,"verdicts":[{"checker":"read-committed","outcome":"inconclusive","reason":"it waited",
+		"excused":[{"kind":"reader-stuck","excuse":"stall","ruling":"inconclusive","example":"it waited"}]}]}`
+	path := filepath.Join(f.Path(), results.VerdictFile)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Error(err)
+	}
+	text = append(bytes.TrimSuffix(text, []byte("}")), verdicts...)
+	if err := os.WriteFile(path, text, 0o644); err != nil {
+		t.Error(err)
+	}
+}
+
 // podPlay is what happens in one pod.
 type podPlay struct {
 	outcome                 checkers.Outcome
 	signal, gone, noArchive bool
+	undecided               bool   // the run has seen possible harm
 	folder                  string // of a real run, instead of an outcome
 }
 
@@ -69,11 +85,14 @@ func gateInPods(t *testing.T, file, out string, c *jobstest.Cluster, play ...pod
 				switch time.Sleep(time.Minute); {
 				case this.signal:
 					signal()
-					made.Folder, made.Err = storedRun(t, this.outcome, "SIGTERM")
+					made.Folder, made.Err = storedRun(t, *s.Seed, this.outcome, "SIGTERM")
 				case this.folder != "":
 					made.Folder, made.Err = results.Open("", this.folder)
 				default:
-					made.Folder, made.Err = storedRun(t, this.outcome, "")
+					made.Folder, made.Err = storedRun(t, *s.Seed, this.outcome, "")
+				}
+				if this.undecided {
+					addUndecidedCase(t, made.Folder)
 				}
 				made.Report = &checkers.Report{}
 				return made
@@ -138,6 +157,22 @@ func TestWhatBecomesOfAGatesRun(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestARetryAfterPossibleHarmKeepsItsSeed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	synctest.Test(t, func(t *testing.T) {
+		const file = "drivers: [process]\nretry_inconclusive: 3\nscenarios: [quick]"
+		open := podPlay{outcome: checkers.Inconclusive}
+		undecided := podPlay{outcome: checkers.Inconclusive, undecided: true}
+		r, runs := gateInPods(t, file, t.TempDir(), &jobstest.Cluster{}, open, undecided, open)
+		if len(runs) != 4 || runs[0] == runs[1] || runs[1] != runs[2] || runs[2] == runs[3] {
+			t.Fatalf("want only the third run to keep the seed: %q", runs)
+		}
+		if seed := r.Repetitions[0].Attempts[2].Seed; !strings.HasSuffix(runs[2], fmt.Sprint(" ", seed)) {
+			t.Errorf("the gate has recorded the seed %d for %q", seed, runs[2])
+		}
+	})
 }
 
 func TestAGateThatIsPickedUpMakesNoRunInAPodAgain(t *testing.T) {

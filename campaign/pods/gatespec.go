@@ -26,6 +26,10 @@ type gateSpec struct {
 	Entries []entrySpec
 	// Checks is the first unit that makes no run. Unit Checks+n checks the server of entry n.
 	Checks int `json:",omitempty"`
+
+	// keptSeeds has, by position, the seeds that the current attempt takes over from the last one.
+	// They are not a part of the work's identity, so a pod gets them in jobs.Pod.Given.
+	keptSeeds map[int]uint64
 }
 
 type entrySpec struct {
@@ -80,6 +84,9 @@ func (s *gateSpec) run(unit int, salt uint64) unitRun {
 	if len(r.Seeds) > 0 {
 		r.seed = r.Seeds[n%r.Repetitions]
 	}
+	if kept, isKept := s.keptSeeds[r.position]; isKept {
+		r.seed = kept
+	}
 	return r
 }
 
@@ -107,6 +114,11 @@ func doRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 	}
 	if s.Checks > 0 && p.Unit >= s.Checks {
 		return doCheck(ctx, p, t, &s.Entries[p.Unit-s.Checks])
+	}
+	if len(p.Given) > 0 {
+		if err := json.Unmarshal(p.Given, &s.keptSeeds); err != nil {
+			return "", err
+		}
 	}
 	r := s.run(p.Unit, p.Salt)
 	if s.Budget > 0 && time.Since(p.Started)+r.Expected > s.Budget {

@@ -55,7 +55,7 @@ func (play seedPlay) made(t *testing.T, task clusters.Task, out string) *cluster
 			t.Fatal(err)
 		}
 	case play.violated:
-		folder, err := storedRun(t, checkers.Violated, "")
+		folder, err := storedRun(t, 0, checkers.Violated, "")
 		if err == nil {
 			m.Folder = folder.Name()
 			err = os.Rename(folder.Path(), filepath.Join(out, m.Folder))
@@ -231,7 +231,7 @@ func TestAGateChecksEachImageFirst(t *testing.T) {
 				return fmt.Sprint(looks < 3), nil // the tag moves before the second run
 			},
 			run: func(context.Context, runspec.Spec, time.Duration, io.Writer) (made child.Result) {
-				made.Folder, made.Err = storedRun(t, checkers.Holds, "")
+				made.Folder, made.Err = storedRun(t, 0, checkers.Holds, "")
 				made.Report = &checkers.Report{}
 				return made
 			},
