@@ -22,13 +22,16 @@ func (p *part) givesOffsetTwice() bool {
 
 // split divides the parts that the table has joined.
 func (r *Report) split(parts []*part) [][]*part {
-	var twice, rest []*part
+	var twice, besideLoss, rest []*part
 	for _, p := range parts {
-		if p.givesOffsetTwice() {
+		switch {
+		case p.givesOffsetTwice():
 			renamed := *p
 			renamed.id = offsetGivenTwice
 			twice = append(twice, &renamed)
-		} else {
+		case p.isBesideLoss(parts):
+			besideLoss = append(besideLoss, p)
+		default:
 			rest = append(rest, p)
 		}
 	}
@@ -41,6 +44,9 @@ func (r *Report) split(parts []*part) [][]*part {
 		})
 		return len(causes) > 0 && p.sharesObjects(causes)
 	})
+	groups = append(groups, group(besideLoss, func(p *part, causes []*part) bool {
+		return slices.ContainsFunc(causes, p.follows)
+	})...)
 	if twice != nil {
 		groups = append(groups, twice)
 	}
