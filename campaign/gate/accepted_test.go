@@ -17,7 +17,9 @@ func TestTheGateSaysWhichEntryAcceptsAFailure(t *testing.T) {
 		violated(checkers.AdminState, "state-invented", checkers.Facts{Topic: "b", Symptom: "DescribeConfigs"}),
 		violated(checkers.NoCrash, "panic", checkers.Facts{Symptom: "x in a.B", FormerSymptom: "x"}),
 	}}
-	const entries = `known_failures: [{failure: not-linearizable, owner: a, expires: 2030-01-01}, {failure: "panic:x", owner: a, expires: 2030-01-01}]`
+	const entries = `known_failures: [{failure: not-linearizable, owner: a, expires: 2030-01-01,
+  kinds: [linearizable-metadata/not-linearizable, admin-state/state-invented]},
+  {failure: "panic:x", owner: a, expires: 2030-01-01}]`
 	r := gateOf(t, entries, rep)
 	owners := map[string]string{}
 	for _, f := range r.Failures() {

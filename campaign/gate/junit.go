@@ -87,6 +87,10 @@ func (r *Repetition) suite(attempt int) results.Suite {
 		if known := a.explained(c.Name); known != "" && c.Failure != nil && c.Failure.Type == Violated {
 			c.Failure, c.Skipped = nil, &results.CaseProblem{Type: KnownFailure, Message: known}
 		}
+		lacksEvidence := c.Failure != nil && c.Failure.Type == Inconclusive
+		if lacksEvidence && a.Outcome == KnownFailure { // entries have accepted all gaps
+			c.Failure, c.Skipped = nil, &results.CaseProblem{Type: KnownFailure, Message: c.Failure.Message}
+		}
 		for _, g := range a.Gaps {
 			if g.Known != "" && c.Name == results.GapCase(g.Gap) {
 				c.Failure, c.Skipped = nil, &results.CaseProblem{Type: KnownFailure, Message: g.Known}

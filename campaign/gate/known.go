@@ -68,6 +68,11 @@ func (a *Attempt) recordAcceptance(file *known.File, scenario string, now time.T
 	for _, gap := range a.report.Gaps {
 		a.Gaps = append(a.Gaps, GapUse{gap, file.AcceptGap(gap.Name, scenario, now)})
 	}
+	for _, gap := range a.seen.Gaps {
+		if entry := file.AcceptUndecided(gap, scenario, now); entry != "" && !gap.IsOfFailure {
+			a.Gaps = append(a.Gaps, GapUse{history.Gap{What: gap.What}, entry})
+		}
+	}
 	a.Findings = append(a.Findings, signatureRows(a.report, accepting)...)
 }
 

@@ -51,7 +51,7 @@ func TestOneEntryAcceptsOneFailure(t *testing.T) {
 		{entries, losing(113, "kill"), 1, "not accepted: records-lost: max_lost is 112"},
 		{entries, losing(1, "kill", crash), 1, "failure 1: panic occurred in 2 runs of kill, partition"},
 		{strings.Replace(entries, "scenario: partition", "scenario: kill", 1), losing(1, "kill"), 1, "records-lost: it is accepted only in kill"},
-		{strings.ReplaceAll(entries, "max_lost: 112", "max_violations: 1"), losing(1, "kill"), 1, "max_violations is 1"},
+		{strings.ReplaceAll(entries, "max_violations: 20", "max_violations: 1"), losing(1, "kill"), 1, "max_violations is 1"},
 		{"known_failures: [{signature: acked-records/lost-tail, after: unknown, owner: a, expires: 2030-01-01}]", losing(1, "kill"), 1, "All 2 runs were violated"},
 		{"known_failures: [{signature: acked-records/lost-tail, after: unknown, owner: a, expires: 2030-01-01}, {signature: record-order/real-time-order @ kill, after: unknown, owner: a, expires: 2030-01-01}]",
 			losing(80, "kill"), 0, "80 records lost"},

@@ -67,6 +67,9 @@ type Gap struct {
 	OfHarness bool `json:"of_harness,omitempty"`
 	// IsOfFailure says that a failure of the same run has caused it, so it is accepted with that.
 	IsOfFailure bool `json:"of_failure,omitempty"`
+	// Undecided is the failure that the gap would be, had the run decided it. It is nil for other
+	// gaps, and for possible harm to data, whose size is unknown.
+	Undecided *Finding `json:"-"`
 	// IsBrokenFeature says that the server advertises a feature, which does not work.
 	IsBrokenFeature bool `json:"broken_feature,omitempty"`
 }

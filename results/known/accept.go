@@ -276,11 +276,21 @@ func (f *File) AcceptGap(name, scenario string, now time.Time) string {
 	return accepting.Words()
 }
 
+// AcceptUndecided describes the entry that would accept a gap's undecided case as a failure. It
+// returns "" if none would, or if the gap is of another sort.
+func (f *File) AcceptUndecided(gap failure.Gap, scenario string, now time.Time) string {
+	if gap.Undecided == nil {
+		return ""
+	}
+	return f.Accept(gap.Undecided, scenario, now).By
+}
+
 // OpenGaps returns the gaps that no entry accepts. It leaves out those that a failure has caused:
 // either that is accepted, or it fails the run anyway.
 func (f *File) OpenGaps(gaps []failure.Gap, scenario string, now time.Time) (open []failure.Gap) {
 	for _, gap := range gaps {
-		if !gap.IsOfFailure && f.AcceptGap(gap.Name, scenario, now) == "" {
+		entry := cmp.Or(f.AcceptGap(gap.Name, scenario, now), f.AcceptUndecided(gap, scenario, now))
+		if !gap.IsOfFailure && entry == "" {
 			open = append(open, gap)
 		}
 	}

@@ -129,12 +129,12 @@ func TestAWrittenEntryAcceptsItsFinding(t *testing.T) {
 	signed.KnownBug, unmeasured.Damage = "KAFKA-19690", failure.Damage{}
 	ofSearch := &failure.Finding{Name: failure.Name{ID: "wrong-response:<x>"}, Checker: checkers.Sequences, Aliases: []string{"null"}, Rank: failure.Hang}
 	for want, x := range map[string]*failure.Finding{
-		`failure: records-lost, after: "kill or pause", max_lost: 20, rank: loss`: lossAfter("kill or pause"),
-		`failure: records-lost, after: unknown, rank: loss`:                       unmeasured,
-		`known_bug: "KAFKA-19690", max_lost: 20, rank: loss`:                      signed,
-		`failure: "wrong-response:\x3cx>", max_lost: 0, rank: hang`:               ofSearch,
-		`failure: "fatal-error:X", request: Fetch, max_lost: 0`:                   {Name: failure.Name{ID: "fatal-error:X", Request: "Fetch"}},
-		`probe: fetch, versions: [0, 1], harm: hang`:                              wrongCheck("fetch", failure.Hang, 0, 1),
+		`failure: records-lost, after: "kill or pause", max_lost: 20, max_violations: 10, rank: loss`: lossAfter("kill or pause"),
+		`failure: records-lost, after: unknown, rank: loss`:                                           unmeasured,
+		`known_bug: "KAFKA-19690", max_lost: 20, max_violations: 10, rank: loss`:                      signed,
+		`failure: "wrong-response:\x3cx>", max_lost: 0, rank: hang`:                                   ofSearch,
+		`failure: "fatal-error:X", request: Fetch, max_lost: 0`:                                       {Name: failure.Name{ID: "fatal-error:X", Request: "Fetch"}},
+		`probe: fetch, versions: [0, 1], harm: hang`:                                                  wrongCheck("fetch", failure.Hang, 0, 1),
 	} {
 		entry := EntryFor(x, "kill", today)
 		if entry.KnownBug == "" {

@@ -50,7 +50,7 @@ func (e *Entry) whyMoreHarm(x *failure.Finding) string {
 // count, and so do those of any other entry whose limits the finding keeps.
 func (f *File) whyOtherKinds(accepting *Entry, kinds []string, x *failure.Finding, scenario string, now time.Time) string {
 	if accepting.Kinds == nil {
-		return ""
+		kinds = accepting.unimpliedKinds(x)
 	}
 	listed := []string{checkers.HasKnownBug} // whoever accepts a bug's harm accepts that it is there
 	for _, e := range f.unexpired(now, func(e *Entry) bool { return e.Scenario == "" || e.Scenario == scenario }) {
@@ -65,18 +65,37 @@ func (f *File) whyOtherKinds(accepting *Entry, kinds []string, x *failure.Findin
 	return "its entry is not for " + strings.Join(others, ", ")
 }
 
+// unimpliedKinds lists the consequences of a finding that an entry without kinds does not accept.
+// An entry with a rank has stated its bound.
+func (e *Entry) unimpliedKinds(x *failure.Finding) []string {
+	if e.Rank != 0 {
+		return nil
+	}
+	return checkers.UnimpliedKinds(x)
+}
+
 // whyRefused says why the entry's scope or limits do not allow a finding; "" if they do.
 func (e *Entry) whyRefused(x *failure.Finding, scenario string) string {
 	return cmp.Or(e.whyOutOfScope(x, scenario), e.whyBeyondLimits(x))
 }
 
 // forSplitOff returns the entries that may accept a finding by the name of the failure that it has
-// split off from. The report has found it to be a failure of its own, so if it harms data, only an
-// entry that lists its kinds may.
+// split off from.
 func (f *File) forSplitOff(x *failure.Finding) *File {
-	if x.Rank < failure.WrongData {
-		return f
+	isUnfit := func(e Entry) bool { return !e.mayAcceptSplitOff(x) }
+	return &File{Entries: slices.DeleteFunc(slices.Clone(f.All()), isUnfit)}
+}
+
+// mayAcceptSplitOff is strict, because the report has found x to be a failure of its own. The entry
+// must name the kinds of violation, unless one hang may just have held up something else.
+func (e *Entry) mayAcceptSplitOff(x *failure.Finding) bool {
+	isSignature := e.Checker != ""
+	switch {
+	case e.Kinds != nil:
+		isBesideLoss := x.Rank == failure.WrongData && e.Rank == failure.Loss
+		return !isBesideLoss // the limits of a loss are far too wide for other harm to data
+	case isSignature:
+		return x.Rank < failure.WrongData
 	}
-	lacksKinds := func(e Entry) bool { return e.Kinds == nil }
-	return &File{Entries: slices.DeleteFunc(slices.Clone(f.All()), lacksKinds)}
+	return x.Rank == failure.Hang && x.Broad.Rank == failure.Hang
 }

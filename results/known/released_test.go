@@ -108,7 +108,7 @@ func decide(t *testing.T, x *failure.Finding, form []string, after failure.Cause
 
 // Three differences are intended. The entry for a loss needs after, the loss of a known bug needs
 // an entry for that bug, and a name alone accepts neither worse harm than that of the named
-// failure, nor harm to data that has split off from it.
+// failure, nor what has split off from it, unless that is a further hang.
 func TestEntriesAcceptWhatTheyDidInTheLastRelease(t *testing.T) {
 	golden, err := os.ReadFile("testdata/0.9.0.txt")
 	if err != nil {
@@ -132,7 +132,11 @@ func TestEntriesAcceptWhatTheyDidInTheLastRelease(t *testing.T) {
 				}
 				got := decide(t, &x, form, x.Cause)
 				isWorseThanNamed := x.Rank > x.OwnRank || (x.Broad != nil && x.Rank > x.Broad.OwnRank)
-				isSplitOffHarm := x.Broad != nil && x.Rank >= failure.WrongData
+				isSplitOffHarm := x.Broad != nil && x.Rank != failure.Hang
+				isBySignature := form != nil && strings.HasPrefix(form[0], "signature")
+				if isBySignature && x.Rank < failure.WrongData {
+					isSplitOffHarm = false
+				}
 				if got == refused && ((isWorseThanNamed && x.Cause == "") || isSplitOffHarm) {
 					continue
 				}

@@ -45,8 +45,8 @@ func EntryFor(x *failure.Finding, scenario string, now time.Time) Entry {
 	if !isLossOfUnknownSize {
 		e.MaxLost = new(lossLimit(x.Damage)) // 0 if nothing was lost, so a later loss is refused
 	}
-	harmsDataUncounted := x.Rank >= failure.WrongData && x.Damage.Losses == 0
-	if harmsDataUncounted && hasStoredDamage(x) && x.Checker != checkers.Sequences {
+	harmsData := x.Rank >= failure.WrongData // max_lost does not count the wrong data beside a loss
+	if harmsData && hasStoredDamage(x) && x.Checker != checkers.Sequences {
 		e.MaxViolations = violationsMargin * x.Damage.Violations
 	}
 	e.Rank = x.Rank

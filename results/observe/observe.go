@@ -71,7 +71,7 @@ func gapsOf(run *history.Run, r *checkers.Report) (gaps []failure.Gap) {
 		}
 		gaps = append(gaps, failure.Gap{
 			Name: gap.Name, What: words.Shorten(what, sentenceLength),
-			IsOfFailure: r.IsOfFailure(gap), IsBrokenFeature: isBrokenFeature,
+			IsOfFailure: r.IsOfFailure(gap), IsBrokenFeature: isBrokenFeature, Undecided: undecidedCaseOf(r, gap),
 		})
 	}
 	return gaps

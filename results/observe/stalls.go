@@ -1,6 +1,9 @@
 package observe
 
 import (
+	"slices"
+	"strings"
+
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
@@ -39,6 +42,40 @@ func undecidedViolations(r *checkers.Report, verdict *checkers.Verdict) (all []c
 		}
 	}
 	return all
+}
+
+// undecidedCaseOf returns the failure that a gap would be if its checker had decided it. It returns
+// nil if the gap is no undecided case, or if that may have harmed data.
+func undecidedCaseOf(r *checkers.Report, gap checkers.Gap) *failure.Finding {
+	for _, v := range r.Verdicts {
+		at := slices.IndexFunc(v.Excused, func(x checkers.Excused) bool {
+			return checkers.MayBeHarm(x) && x.Example != "" && strings.HasPrefix(gap.What, x.Example)
+		})
+		if at < 0 || !slices.Contains(gap.Checkers, v.Checker) {
+			continue
+		}
+		x := v.Excused[at]
+		violation := checkers.Violation{Kind: x.Kind, Sentence: x.Example, Time: x.From}
+		verdict := checkers.Verdict{Checker: v.Checker, Outcome: checkers.Violated, Violations: []checkers.Violation{violation}}
+		suspected := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}
+		found := findingOf(suspected, &suspected.Failures()[0])
+		if found.Rank >= failure.WrongData {
+			return nil
+		}
+		found.Damage.Violations = undecidedCount(v.Excused, x.Kind)
+		return &found
+	}
+	return nil
+}
+
+// undecidedCount counts a checker's undecided cases of one kind, as max_violations limits them.
+func undecidedCount(all []checkers.Excused, kind string) (count int64) {
+	for _, x := range all {
+		if checkers.MayBeHarm(x) && x.Kind == kind {
+			count += max(1, x.Count)
+		}
+	}
+	return count
 }
 
 // unconfirmedViolations returns, as violations, what a search of request sequences saw but could
