@@ -228,10 +228,10 @@ func TestTheLimitOfLossesCoversTheWorstRun(t *testing.T) {
 		return failure.Finding{Name: name, Rank: failure.Loss, Damage: failure.Damage{Violations: 1, Losses: records}}
 	}
 	o := optionsIn(t)
-	if got := subjects(t, resultWith(lossOf(1), lossOf(2)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 4, rank: loss`}) {
+	if got := subjects(t, resultWith(lossOf(1), lossOf(2)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 4, max_violations: 10, rank: loss`}) {
 		t.Errorf("added %q", got)
 	}
-	if got := subjects(t, resultWith(lossOf(2), lossOf(30)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 60, rank: loss`}) {
+	if got := subjects(t, resultWith(lossOf(2), lossOf(30)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 60, max_violations: 10, rank: loss`}) {
 		t.Errorf("after a greater loss, added %q", got)
 	}
 }
@@ -250,7 +250,7 @@ func TestEachKnownBugGetsAnEntryWithItsBounds(t *testing.T) {
 	loss.Rank, loss.Damage = failure.Loss, failure.Damage{Violations: 1, Losses: 3}
 	const ofHang = `known_bug: "KAFKA-19690", max_lost: 0, rank: hang`
 	got := subjects(t, resultWith(hang, loss), optionsIn(t))
-	if !slices.Equal(got, []string{ofHang, `known_bug: "KAFKA-17754", max_lost: 6, rank: loss`}) {
+	if !slices.Equal(got, []string{ofHang, `known_bug: "KAFKA-17754", max_lost: 6, max_violations: 10, rank: loss`}) {
 		t.Errorf("with a loss, it adds %q", got)
 	}
 	if got := subjects(t, resultWith(hang), optionsIn(t)); !slices.Equal(got, []string{ofHang}) {
