@@ -17,6 +17,8 @@ import (
 	"github.com/moby/moby/client/pkg/versions"
 	"github.com/testcontainers/testcontainers-go"
 	tclog "github.com/testcontainers/testcontainers-go/log"
+
+	"soak/internal/node/machine"
 )
 
 const (
@@ -221,7 +223,7 @@ func configure(session string) {
 
 // bounded gives a context for one call to the engine.
 func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, callTime, errSilent)
+	return context.WithTimeoutCause(ctx, machine.Stretch(callTime), errSilent)
 }
 
 var errSilent = fmt.Errorf("the Docker daemon has not responded within %v", callTime)
