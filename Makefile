@@ -166,7 +166,7 @@ stops: ## stand-ins that stop serving, wholly and in each function, must get tha
 baselines: build ## hunts with a baseline must pass the same three bugs four times, and fail for each of three further ones (51 minutes; OUT=DIR)
 	mkdir -p results && tools/baselines.sh bin/soak $(or $(OUT),results/baselines)
 
-busy: build ## beside two busy processes, runs and a hunt must hold; beside sixteen, none may be VIOLATED or pass a bug (40 minutes on two cores; needs stress-ng, Java and Maven; OUT=DIR)
+busy: build ## beside two busy processes, runs and a hunt must hold; beside sixteen, none may be VIOLATED or pass a bug (45 minutes on two cores; needs stress-ng, Java and Maven; OUT=DIR)
 	tools/busy.sh $(SOAK) $(or $(OUT),results/busy)
 
 leaks: ## the default run must find a black-box broker that keeps sockets, memory, files or threads, and pass an unchanged one (8 minutes; N=1, JOBS=2, OUT=DIR)
