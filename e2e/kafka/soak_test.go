@@ -71,6 +71,8 @@ func TestMain(m *testing.M) {
 		database()
 	}
 	os.Setenv("SOAK_VERBOSE", "1") // the tests read the whole verdict
+	// Two clusters share two cores on purpose, and their starts can overload those for a minute.
+	_ = os.Setenv("SOAK_BEAR_OVERLOAD", "1") // the name is valid
 	var err error
 	if programs, err = os.MkdirTemp("", "soak-kafka-test-"); err != nil {
 		log.Fatal(err)

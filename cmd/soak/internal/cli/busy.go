@@ -24,6 +24,10 @@ func (e overloadError) withHint() error {
 	return exitcode.Wrap(exitInconclusive, "this machine is too busy for a verdict", e, "stop other work on it, or use a machine with more cores")
 }
 
+// bearOverloadEnv is the variable with which a user, who overloads the machine on purpose, keeps
+// Soak from giving up. The checkers still accuse no starved server.
+const bearOverloadEnv = "SOAK_BEAR_OVERLOAD"
+
 // watchMachine is for commands that start real nodes. From now on, their waits grow with the time
 // that other programs take away. It waits while the machine is overloaded. If that lasts, now or
 // later, the command ends as after a signal, but with exit code 3. Call it after stoppable.
@@ -34,7 +38,7 @@ func (e *env) watchMachine() error {
 		return nil
 	}
 	e.isWatchingMachine = true
-	if e.getenv(child.Env) != "" {
+	if e.getenv(child.Env) != "" || e.getenv(bearOverloadEnv) != "" {
 		machine.Watch(e.stop.lifetime, func(machine.Contention) {})
 		return nil
 	}
