@@ -130,7 +130,8 @@ func (g *localPlan) Record(run localRun, done Done, crowd series.Crowd) error {
 	worstThreshold, _ := a.worst()
 	foundNothing := passes && worstThreshold != Crossed || a.again()
 	needsRepeat := g.room.Suffered(crowd, unharmed, blamesMachine) && foundNothing
-	if !needsRepeat && foundNothing && a.isSpoiltByMachine() && g.mayRepeat(run) {
+	isSpoilt := foundNothing && a.isSpoiltByMachine()
+	if !needsRepeat && isSpoilt && g.mayRepeat(run) {
 		needsRepeat = true
 		g.repeated[run.position] = true
 	}
