@@ -46,6 +46,8 @@ type Report struct {
 	Throttled string `json:"throttled,omitempty"`
 	// StarvedPercent is the share of the run in which the machine was short of CPU.
 	StarvedPercent int `json:"starved_percent,omitempty"`
+	// LapsedFaults counts the faults that ended before Soak healed them.
+	LapsedFaults int `json:"lapsed_faults,omitempty"`
 
 	// Causes are in Sentence too. The first one explains the most.
 	Causes []Cause `json:"causes,omitempty"`
@@ -75,6 +77,7 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	r.Notes = append(append(r.Notes, run.Notes...), notes.Lines()...)
 	r.Untested = judge.UntestedOnDisk(s.Faults())
 	r.StarvedPercent = s.StarvedPercent()
+	r.LapsedFaults = countLapsed(s.Faults())
 	r.Gaps = run.Gaps
 	if !run.Adapts {
 		r.Gaps = history.AddGaps(r.Gaps, diskGaps(r.Untested)...)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"soak/checkers/internal/judge"
+	"soak/history"
 )
 
 // BlamesMachine reports whether a verdict's excuses put something down to a slow machine.
@@ -17,9 +18,10 @@ func (r *Report) IsMostlyStarved() bool { return r.StarvedPercent >= 50 }
 
 // IsSpoiltByMachine reports whether the run lacks a verdict only because the machine was busy, so
 // that a repeat may have one. A mostly starved run can lack any evidence. In other runs, the
-// machine must be the excuse for each case that is left open.
+// machine must be the excuse for each case that is left open. A lack of CPU undoes no fault, so
+// a repeat must not hide that something else has.
 func (r *Report) IsSpoiltByMachine() bool {
-	if r.WithoutSettings().Outcome != Inconclusive {
+	if r.WithoutSettings().Outcome != Inconclusive || r.LapsedFaults > 0 {
 		return false
 	}
 	if r.IsMostlyStarved() {
@@ -38,4 +40,14 @@ func (r *Report) IsSpoiltByMachine() bool {
 		}
 	}
 	return hasOpenCase
+}
+
+func countLapsed(faults []*history.Fault) int {
+	count := 0
+	for _, f := range faults {
+		if f.Lapsed != 0 {
+			count++
+		}
+	}
+	return count
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"soak/checkers/internal/judge"
+	"soak/history"
 )
 
 func TestOnlyARunThatTheMachineHasSpoiltIsWorthARepeat(t *testing.T) {
@@ -35,6 +36,18 @@ func TestOnlyARunThatTheMachineHasSpoiltIsWorthARepeat(t *testing.T) {
 		if got := r.IsSpoiltByMachine(); got != c.want {
 			t.Errorf("%s: spoilt is %t, want %t", name, got, c.want)
 		}
+	}
+}
+
+func TestStarvationDoesNotExplainAFaultThatWasUndone(t *testing.T) {
+	faults := []*history.Fault{{Effective: 1, Healed: 9}, {Effective: 1, Lapsed: 2}}
+	r := &Report{
+		Verdicts:       []Verdict{{Checker: Recovery, Outcome: Inconclusive, Reason: "late"}},
+		StarvedPercent: 90, LapsedFaults: countLapsed(faults),
+	}
+	r.conclude()
+	if r.LapsedFaults != 1 || r.IsSpoiltByMachine() {
+		t.Errorf("%d lapsed faults, spoilt is %t; want 1 and false", r.LapsedFaults, r.IsSpoiltByMachine())
 	}
 }
 

@@ -39,6 +39,8 @@ func TestMain(m *testing.M) {
 		os.Exit(parts[os.Args[1]](os.Args[2:]))
 	}
 	os.Setenv("SOAK_VERBOSE", "1") // the tests read the whole verdict
+	// Three clusters share two cores on purpose, and a test decides itself what it repeats.
+	_ = os.Setenv("SOAK_BEAR_OVERLOAD", "1") // the name is valid
 	flag.Parse()
 	if *whole {
 		small = nil

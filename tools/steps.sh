@@ -4,6 +4,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 work=${CHECK_WORK:-}
+export SOAK_BEAR_OVERLOAD=1 # the steps fill both cores on purpose
 
 long='^TestLong[A-Z]' # see internal/testkit/longtest
 

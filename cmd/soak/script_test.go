@@ -53,6 +53,9 @@ func scripts(t *testing.T, dir string) {
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("XDG_STATE_HOME", e.WorkDir+"/state")
 			e.Setenv("SOAK_VERBOSE", "1") // summary.txt tests the default
+
+			// The scripts run side by side, and expect one folder for each run.
+			e.Setenv("SOAK_BEAR_OVERLOAD", "1")
 			released, err := filepath.Abs("../../internal/released/testdata")
 			if err != nil {
 				return err

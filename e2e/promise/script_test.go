@@ -78,6 +78,7 @@ func (s *script) run(t *testing.T, bin string) *trial {
 		e.Setenv("XDG_STATE_HOME", e.WorkDir+"/state")
 		e.Setenv("DOCKER_HOST", "unix://"+e.WorkDir+"/none.sock") // the result must not depend on the machine
 		e.Setenv("SOAK_VERBOSE", "1")
+		e.Setenv("SOAK_BEAR_OVERLOAD", "1")
 		e.Setenv("RELEASED", released)
 		e.Defer(func() {
 			if err := collect(e.WorkDir, given, r.seen, r.fields); err != nil {

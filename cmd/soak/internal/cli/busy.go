@@ -25,7 +25,7 @@ func (e overloadError) withHint() error {
 }
 
 // bearOverloadEnv is the variable with which a user, who overloads the machine on purpose, keeps
-// Soak from giving up. The checkers still accuse no starved server.
+// Soak from giving up and from repeating a run. The checkers still accuse no starved server.
 const bearOverloadEnv = "SOAK_BEAR_OVERLOAD"
 
 // watchMachine is for commands that start real nodes. From now on, their waits grow with the time
@@ -86,7 +86,8 @@ func (t *task) repeatIfSpoilt(do func(notes []string) (outcome, error)) (outcome
 // mayRepeat reports whether the run that has just ended may get a repeat.
 func (t *task) mayRepeat() bool {
 	isSingleRun := t.getenv(child.Env) == "" && t.flags.Round == 0
-	return isSingleRun && t.isWatchingMachine && !t.isRepeat && !t.stop.asked()
+	mayGetRoom := t.isWatchingMachine && t.getenv(bearOverloadEnv) == ""
+	return isSingleRun && mayGetRoom && !t.isRepeat && !t.stop.asked()
 }
 
 // overload is the error with which the machine has ended the command, if it has.
