@@ -43,6 +43,7 @@ type actors struct {
 	load, life    context.Context // of Run, and of Finish
 	stopLoad, end context.CancelFunc
 	mayFinish     chan struct{}
+	finishLimit   time.Duration  // is set before mayFinish is closed
 	preparing     sync.WaitGroup // until the load has begun
 	working       sync.WaitGroup // until Finish has returned
 	open          sync.WaitGroup // until Close has returned
@@ -201,7 +202,7 @@ func (a *actors) work(actor workload.Actor, start *workloadStart) error {
 	case <-a.life.Done():
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(a.life, machine.Stretch(actorFinish))
+	ctx, cancel := context.WithTimeout(a.life, a.finishLimit)
 	defer cancel()
 	if err := actor.Finish(ctx); err != nil && a.life.Err() == nil {
 		return fmt.Errorf("finishing: %w", err)
@@ -211,8 +212,9 @@ func (a *actors) work(actor workload.Actor, start *workloadStart) error {
 
 // finishActors answers runloop.FinishActors.
 func (s *shell) finishActors() {
+	s.actors.finishLimit = machine.Stretch(actorFinish)
 	close(s.actors.mayFinish)
-	limit := actorFinish + actorClose
+	limit := s.actors.finishLimit + actorClose
 	if s.stopped() != nil {
 		limit = loop.ActorsAfterStop
 	}

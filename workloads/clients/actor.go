@@ -119,7 +119,11 @@ func (a *actor) Finish(ctx context.Context) error {
 // awaitGroups writes a last round, and returns the groups that have not copied it in time. A wait
 // counts only if the cluster has taken that round.
 func (a *actor) awaitGroups(ctx context.Context, groups []*copyGroup, isFresh bool) (behind []*copyGroup) {
-	ctx, cancel := context.WithTimeout(ctx, machine.Stretch(catchUpLimit))
+	limit := machine.Stretch(catchUpLimit)
+	if deadline, isLimited := ctx.Deadline(); isLimited { // the machine may have become busier since that was set
+		limit = min(limit, max(catchUpLimit, time.Until(deadline)/3))
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for _, g := range groups {
 		g.resetProgress()
