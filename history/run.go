@@ -64,6 +64,8 @@ type Run struct {
 
 	// AskedWorkloads are those that the run must test in order to hold.
 	AskedWorkloads []string `json:"asked_workloads,omitempty"`
+	// TimeLimit is that of a small test, in ns; 0 for other runs.
+	TimeLimit int64 `json:"time_limit,omitempty"`
 	// Adapts says that the scenario may go without what the server cannot have.
 	Adapts bool `json:"adapts,omitempty"`
 	// Gaps are the parts that the user asked for, and that the run has left out.

@@ -27,7 +27,7 @@ func describe(o Options, secrets *secret.Set) *history.Run {
 		Readers: s.Workloads.Consume.Readers, Payloads: s.Workloads.Payloads(),
 		Situations: s.Situations, Duration: int64(s.Duration),
 		ClientProtocol: s.ClientProtocol, Steered: o.Steered, Schedule: s.Schedule(), Obstacles: o.Obstacles,
-		Image: o.Image, Gaps: s.LeftOut.Gaps, Adapts: s.Optional || s.Adapt,
+		Image: o.Image, Gaps: s.LeftOut.Gaps, Adapts: s.Optional || s.Adapt, TimeLimit: int64(s.TimeLimit),
 	}
 	if !o.Steered { // such a run ends when its user likes
 		d.AskedWorkloads = s.AskedWorkloads()

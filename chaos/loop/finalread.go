@@ -18,6 +18,7 @@ type FinalRead struct {
 
 	// FollowersMayRefuse accepts a server that lets nobody read followers, as Redpanda does.
 	FollowersMayRefuse bool
+	QuietOfFollowers   int64 // see gen.DrainConfig
 
 	Acting bool // actors have started, and have not finished
 
@@ -40,7 +41,9 @@ func (f *FinalRead) next(now, since int64, inFlight int) (ops []*history.Operati
 		return nil, never
 	}
 	if f.drain == nil {
-		f.drain = gen.NewDrain(gen.DrainConfig{Topics: f.Topics(), Replicas: f.Brokers, Start: now, Quiet: f.Quiet})
+		f.drain = gen.NewDrain(gen.DrainConfig{
+			Topics: f.Topics(), Replicas: f.Brokers, Start: now, Quiet: f.Quiet, QuietOfFollowers: f.QuietOfFollowers,
+		})
 	}
 	ops, wake = f.drain.Next(now)
 	if f.finished() && f.drain.GaveUp() && !f.leadersOnly() {

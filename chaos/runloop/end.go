@@ -165,5 +165,8 @@ func (l *Loop) newFinalRead() loop.FinalRead {
 		f.Settle += s.Slowness()
 		f.Quiet = cmp.Or(int64(l.c.ReadTimeout), s.RequestTimeout+2*second) // a piece may take a second more
 	}
+	if l.s.TimeLimit > 0 && l.c.Outside {
+		f.Settle, f.QuietOfFollowers = min(f.Settle, settleLimit), second
+	}
 	return f
 }

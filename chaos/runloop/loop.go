@@ -298,6 +298,9 @@ func (l *Loop) advance() {
 		phase := l.run.Phase.Name
 		l.run.Wake = math.MaxInt64
 		l.keepOutlookFresh()
+		if l.checkTimeLimit(); l.run.Phase.Name != phase {
+			continue
+		}
 		switch phase {
 		case PhaseStart:
 			l.advanceStart()

@@ -43,10 +43,14 @@ type actors struct {
 	load, life    context.Context // of Run, and of Finish
 	stopLoad, end context.CancelFunc
 	mayFinish     chan struct{}
-	finishLimit   time.Duration  // is set before mayFinish is closed
 	preparing     sync.WaitGroup // until the load has begun
 	working       sync.WaitGroup // until Finish has returned
 	open          sync.WaitGroup // until Close has returned
+
+	// These two are set before mayFinish is closed.
+	finishLimit  time.Duration
+	hasTimeLimit bool
+	isOutOfTime  atomic.Bool // the time limit has ended a Finish
 
 	starts    []*workloadStart
 	responses responseTimes
@@ -204,7 +208,12 @@ func (a *actors) work(actor workload.Actor, start *workloadStart) error {
 	}
 	ctx, cancel := context.WithTimeout(a.life, a.finishLimit)
 	defer cancel()
-	if err := actor.Finish(ctx); err != nil && a.life.Err() == nil {
+	err = actor.Finish(ctx)
+	if a.hasTimeLimit && ctx.Err() != nil {
+		a.isOutOfTime.Store(true)
+		return nil
+	}
+	if err != nil && a.life.Err() == nil {
 		return fmt.Errorf("finishing: %w", err)
 	}
 	return nil
@@ -213,6 +222,9 @@ func (a *actors) work(actor workload.Actor, start *workloadStart) error {
 // finishActors answers runloop.FinishActors.
 func (s *shell) finishActors() {
 	s.actors.finishLimit = machine.Stretch(actorFinish)
+	if limit := time.Duration(s.o.Run.TimeLimit); limit > 0 {
+		s.actors.finishLimit, s.actors.hasTimeLimit = min(limit/2, actorFinish), true
+	}
 	close(s.actors.mayFinish)
 	limit := s.actors.finishLimit + actorClose
 	if s.stopped() != nil {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"soak/chaos/runloop"
 )
 
 // overrun is how much longer than its context a cluster's method may take before it is left to itself.
@@ -24,8 +26,10 @@ func (s *shell) finish(interrupted bool) {
 	}
 	blame := s.restarts.blame(s.o.Loop.Phases(), interrupted)
 	s.o.Run.Stopped = s.stopped()
-	serves := s.o.Run.Stopped == nil || s.o.Run.Stopped.Resumed != 0
-	cleansUp := !interrupted && serves || s.o.Run.Attached != nil
+	awaitsActors := s.o.Run.Stopped == nil || s.o.Run.Stopped.Resumed != 0
+	// A small test does not wait for its actors to tidy nodes that are about to be removed.
+	awaitsActors = awaitsActors && (s.o.Run.TimeLimit == 0 || s.o.Run.Attached != nil)
+	cleansUp := (!interrupted && awaitsActors) || s.o.Run.Attached != nil
 	done := make(chan []error, 1)
 	go func() {
 		var errs []error
@@ -51,7 +55,7 @@ func (s *shell) finish(interrupted bool) {
 		defer close(closed)
 		// The operations' context has ended, so they come back at once.
 		s.pool.wait(closeBudget)
-		if serves { // else they would try to clean up in nodes that are gone
+		if awaitsActors { // else they would try to clean up in nodes that are gone
 			s.actors.open.Wait()
 		}
 		if s.clients != nil {
@@ -89,6 +93,9 @@ func (s *shell) finish(interrupted bool) {
 	}
 	s.o.Run.Notes = append(s.o.Run.Notes, s.o.Loop.Notes()...)
 	s.o.Run.Interrupted = s.o.Loop.Status().CutShort
+	if s.actors.isOutOfTime.Load() && s.o.Run.Interrupted == "" {
+		s.o.Run.Interrupted = runloop.TimeLimitWords + ", in the workloads' final reads"
+	}
 	s.tellStatus()
 	s.flush()
 }

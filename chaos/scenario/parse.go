@@ -76,6 +76,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	if loaded {
 		yamlfile.Number(o, "intervals", &s.Intervals, fullSchedule, 0, maxIntervals)
 		o.Duration("duration", &s.Duration, 0, 0, maxDuration)
+		o.Duration("time_limit", &s.TimeLimit, 0, time.Second, maxDuration)
 		yamlfile.Number(o, "steady", &s.Steady, 3, 0, maxIntervals)
 	}
 	if o.Reading() {

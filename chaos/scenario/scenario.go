@@ -65,6 +65,10 @@ type Scenario struct {
 	// Situations are what the scenario exists for: the history must show each of them.
 	Situations []history.Situation
 
+	// TimeLimit makes the scenario a small test, which ends after about this long whatever the cluster
+	// does, and needs no more records than its minimums say. 0: it is none.
+	TimeLimit time.Duration
+
 	// Optional says that a run may go without any part of the scenario, and still hold.
 	Optional bool
 	// Adapt has a run on a profile leave out the workloads and faults that its server or the user's

@@ -16,6 +16,9 @@ type DrainConfig struct {
 	Replicas []int32 // nodes to read each partition from
 	Start    int64
 	Quiet    int64 // ns without any progress after which it gives up; 0: five seconds
+	// QuietOfFollowers replaces Quiet once only followers are left, which refuse to be read; 0: it
+	// does not.
+	QuietOfFollowers int64
 }
 
 const (
@@ -86,6 +89,9 @@ func (d *Drain) complete(c *drainCell) bool { return c.ended && c.to >= d.high[c
 // Deadline is when the drain gives up, unless it makes progress.
 func (d *Drain) Deadline() int64 {
 	quiet := cmp.Or(d.c.Quiet, drainQuiet)
+	if d.c.QuietOfFollowers > 0 && d.LeadersOnly() {
+		quiet = d.c.QuietOfFollowers
+	}
 	return min(d.idleSince()+quiet, max(d.c.Start+drainLongest, d.needed+quiet))
 }
 
