@@ -3,34 +3,29 @@ package hunt
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"soak/campaign/child"
+	"soak/campaign/internal/builds"
 	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/input/runspec"
 	"soak/internal/text/exitcode"
 	"soak/internal/text/hinted"
 	"soak/results/listing"
 	"soak/results/track"
 	"soak/run"
 	"soak/run/launch"
-	"soak/servers/profiles"
 )
 
 // This file starts the build that a hunt's failures are compared with.
 
 const (
-	configKey = "config"
 	// baselineFolder has the baseline's runs while they last, so that no later hunt takes one for a
 	// run of the hunted server. Each hunt empties it, so its name is none that a user would choose.
 	baselineFolder = "soak-baseline-runs"
@@ -54,7 +49,7 @@ func (s *Server) baselineInfo() *baselineInfo {
 		return nil
 	}
 	return &baselineInfo{
-		identity: b.identity, name: baselineName(s.request.Profile, s.request.Baseline), hasSameFiles: b.digests.Release == s.digests.Release,
+		identity: b.identity, name: builds.Name(s.request.Profile, s.request.Baseline), hasSameFiles: b.digests.Release == s.digests.Release,
 		release: history.Server{Software: b.profile.Software, Version: b.request.Release, MetadataLog: b.profile.MetadataLog},
 	}
 }
@@ -84,24 +79,8 @@ func idsOf(bugs []kafkabugs.Bug) (ids []string) {
 	return ids
 }
 
-func baselineName(profile string, values map[string]string) string {
-	var words []string
-	hidden := runspec.Spec{Profile: profile, Set: values}.Hidden().Set
-	for _, name := range slices.Sorted(maps.Keys(hidden)) {
-		switch value := hidden[name]; {
-		case name == releaseKey:
-			words = append(words, value)
-		case name == configKey && value == "":
-			words = append(words, "the default settings")
-		default:
-			words = append(words, name+"="+value)
-		}
-	}
-	return strings.Join(words, ", ")
-}
-
 func (s *Server) prepareBaseline(ctx context.Context, say func(format string, args ...any)) error {
-	r, err := s.baselineRequest()
+	r, err := builds.Baseline(s.request.Request, s.request.Baseline)
 	if err == nil {
 		s.baseline, _, err = newServer(ctx, Request{Request: r, UpgradeFrom: s.request.UpgradeFrom}, say)
 	}
@@ -117,29 +96,6 @@ func (s *Server) prepareBaseline(ctx context.Context, say func(format string, ar
 	}
 	s.baseline.adapt, err = settingsAdapter(s.request.Request, r)
 	return err
-}
-
-func (s *Server) baselineRequest() (launch.Request, error) {
-	now := s.request.Request
-	p := now.File.Profile
-	values := maps.Clone(s.request.Baseline)
-	if _, isVariable := p.Set[configKey]; !isVariable {
-		if file, isNamed := values[configKey]; isNamed {
-			now.Config = file
-			delete(values, configKey)
-		}
-	}
-	for name, value := range values {
-		switch {
-		case name == "bug" && now.Profile == profiles.BlackBox:
-			now.Bugs, values[name] = nil, cmp.Or(value, "none")
-		case value == "" && (p.Set[name] != "" || namesPlace(name, p)):
-			return now, errors.New(name + " has an empty value, as a variable that is not set gives")
-		case name == "home":
-			now.Release = ""
-		}
-	}
-	return otherBuild(now, values, p), nil
 }
 
 // topicDefaults are what a server's settings write into each scenario.

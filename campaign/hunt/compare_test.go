@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"soak/campaign/internal/builds"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
@@ -318,8 +319,8 @@ func TestTheBaselineGetsNoneOfTheUsersUnsafeValues(t *testing.T) {
 	if err := os.WriteFile(config, []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	hunted := &Server{request: Request{Request: launch.Request{Spec: runspec.Spec{Profile: "kafka", Config: config}, File: profiles.BuiltIn("kafka")}, Baseline: map[string]string{configKey: ""}}}
-	baseline := must[launch.Request](t)(hunted.baselineRequest())
+	hunted := &Server{request: Request{Request: launch.Request{Spec: runspec.Spec{Profile: "kafka", Config: config}, File: profiles.BuiltIn("kafka")}, Baseline: map[string]string{builds.ConfigKey: ""}}}
+	baseline := must[launch.Request](t)(builds.Baseline(hunted.request.Request, hunted.request.Baseline))
 	plan := must[*launch.Setup](t)(hunted.request.Load(launch.Named("full"))).Scenario
 	stored := must[*scenario.Scenario](t)(scenario.Parse("stored.yaml", plan.YAML()))
 	if topic := stored.Topics[0]; topic.Replication != 2 || topic.MinInsyncReplicas != 1 {

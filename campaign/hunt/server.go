@@ -9,10 +9,10 @@ import (
 	"sync"
 
 	"soak/campaign/clusters"
+	"soak/campaign/internal/builds"
 	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/input/runspec"
 	"soak/internal/input/shard"
 	"soak/internal/kafka/kafkarelease"
 	"soak/run/launch"
@@ -96,21 +96,9 @@ func newServer(ctx context.Context, r Request, say func(format string, args ...a
 	portable := r.Portable()
 	s.build = shard.Sum(sums, portable.Hidden().ByFlag(), portable.SecretsSum(), r.Label)
 	s.digests, s.unsafe = sums, setup.Options(0).Called.Unsafe
-	s.settings = shard.Sum(sums.Settings, r.Shape.Nodes, plainVariables(portable.Hidden().Set))
-	variables := runspec.Spec{Set: s.profile.Set}.Portable()
-	s.identity = shard.Sum(sums, r.Driver, r.Shape.Nodes, plainVariables(variables.Hidden().Set), variables.SecretsSum())
+	s.settings = shard.Sum(sums.Settings, r.Shape.Nodes, builds.PlainVariables(portable.Hidden().Set))
+	s.identity = builds.Identity(setup, sums)
 	return s, setup, nil
-}
-
-// plainVariables leaves out those that name a file or folder, as they choose the build.
-func plainVariables(portable map[string]string) map[string]string {
-	plain := map[string]string{}
-	for name, value := range portable {
-		if value != runspec.AnyPath {
-			plain[name] = value
-		}
-	}
-	return plain
 }
 
 // Profile is that of the server.
@@ -153,23 +141,20 @@ func (s *Server) campaign(ctx context.Context, part Part) (*clusters.Campaign, e
 	return c, err
 }
 
-// Names that UpgradeFrom and Baseline may have beside the profile's variables.
-const releaseKey, imageKey = "release", "image"
-
 // upgradeRequest starts the release before, and upgrades it to the server of the hunt.
 func (s *Server) upgradeRequest() (launch.Request, error) {
 	now, from := s.request.Request, s.request.UpgradeFrom
 	if from == nil && now.Release != "" && kafkarelease.Previous(now.Release) != "" {
-		from = map[string]string{releaseKey: kafkarelease.Previous(now.Release)}
+		from = map[string]string{builds.ReleaseKey: kafkarelease.Previous(now.Release)}
 	}
 	if from == nil {
 		return now, errors.New("no earlier release is known; --upgrade-from names one")
 	}
 	defaults := now.File.Profile
-	old := otherBuild(now, from, defaults)
+	old := builds.Other(now, from, defaults)
 	old.To = map[string]string{}
 	for name := range from {
-		if namesPlace(name, defaults) {
+		if builds.NamesPlace(name, defaults) {
 			maps.Copy(old.To, whereItIs(now))
 		} else {
 			old.To[name] = defaults.Set[name]
@@ -178,38 +163,13 @@ func (s *Server) upgradeRequest() (launch.Request, error) {
 	return old, nil
 }
 
-// namesPlace reports whether a name stands for a release or an image, and not for a variable.
-func namesPlace(name string, p servers.Profile) bool {
-	_, isVariable := p.Set[name]
-	return name == imageKey || (name == releaseKey && !isVariable)
-}
-
-// otherBuild is a request with the values of UpgradeFrom or Baseline.
-func otherBuild(now launch.Request, values map[string]string, p servers.Profile) launch.Request {
-	other := now
-	other.Set = map[string]string{}
-	maps.Copy(other.Set, now.Set)
-	for name, value := range values {
-		switch {
-		case !namesPlace(name, p):
-			other.Set[name] = value
-		case name == releaseKey:
-			other.Release, other.Image = value, ""
-			delete(other.Set, "home")
-		default:
-			other.Release, other.Image = "", value
-		}
-	}
-	return other
-}
-
 // whereItIs names the build of a request as --to does.
 func whereItIs(r launch.Request) map[string]string {
 	switch {
 	case r.Release != "":
-		return map[string]string{releaseKey: r.Release}
+		return map[string]string{builds.ReleaseKey: r.Release}
 	case r.Image != "":
-		return map[string]string{imageKey: r.Image}
+		return map[string]string{builds.ImageKey: r.Image}
 	}
 	return map[string]string{"home": r.Set["home"]}
 }
