@@ -47,6 +47,8 @@ type Search struct {
 
 	Findings []SearchFinding `json:"findings,omitempty"` // the worst first
 	Tallies  []SearchTally   `json:"tallies,omitempty"`
+	// Tries has one for each test of the suite that the scenario names.
+	Tries []failure.Try `json:"tries,omitempty"`
 
 	// Extremes is nil unless the search has tried extreme settings instead of sequences. It then had
 	// no second server, and the steps of its findings are settings.

@@ -40,7 +40,7 @@ func (o *Options) planSearch() error {
 		return &scenario.Error{Msg: "search: against: " + x.Against + ", and the run has no second server", Hint: "package launch makes Options with one"}
 	}
 	if len(x.Steps) == 0 {
-		return nil
+		return o.checkTests()
 	}
 	if err := search.CheckSteps(x.Steps); err != nil {
 		return &scenario.Error{Msg: "search: steps: " + err.Error(), Hint: "copy the steps from a finding's file in its run's folder"}
@@ -56,7 +56,7 @@ func (o Options) describeSearch() *history.Search {
 	if o.Plan.Search.Extremes {
 		return &history.Search{Alone: true, Given: true, Extremes: &history.ExtremesTrial{}}
 	}
-	s := &history.Search{Alone: o.Plan.OnlySearches(), Given: len(o.Plan.Search.Steps) > 0, Against: "the reference broker"}
+	s := &history.Search{Alone: o.Plan.OnlySearches(), Given: o.Plan.Search.IsGiven(), Against: "the reference broker"}
 	second := o.Second
 	if second != nil {
 		s.Against = second.Server.Name
@@ -167,12 +167,14 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 	remove := func() error { return nil }
 	if d.Extremes != nil {
 		err = r.tryExtremes(ctx, o, h.Logf)
+	} else if r.o.probes() {
+		err = r.probe(ctx, h.Logf)
 	} else if remove, err = r.startServers(ctx, &o, r.o, r.searchLogs(), h.Logf); err == nil {
 		r.began.Store(true)
 		searching = time.Now()
 		var report *search.Report
 		report, err = runSearch(ctx, o)
-		if nodes, areReal := o.Server.(*searchedNodes); areReal && len(o.Steps) == 0 {
+		if nodes, areReal := o.Server.(*searchedNodes); areReal && !d.Given {
 			nodes.addTo(report, r.Desc.Server)
 		}
 		tests = r.keepSearch(report)
@@ -217,7 +219,7 @@ func untilEnded(ctx context.Context, end <-chan string) (context.Context, func()
 func (r *Run) searchOptions() search.Options {
 	plan, d := r.o.Plan, r.Desc
 	o := search.Options{
-		Seed: d.Seed, For: plan.Search.For, Sequences: plan.Search.Sequences, Steps: plan.Search.Steps,
+		Seed: d.Seed, For: plan.Search.For, Sequences: plan.Search.Sequences, Steps: plan.Search.Steps, Tests: plan.Search.Tests,
 		Finding: plan.Search.Finding, Shrink: plan.Search.Shrink, Confirm: plan.Search.Confirm,
 		Replicas: min(plan.Nodes, 3), Restarts: !plan.Search.NoRestarts,
 		// Kafka itself is not held to the reference broker's details.

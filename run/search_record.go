@@ -64,6 +64,10 @@ func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 	if d.Alone {
 		d.SituationSums = report.SituationSums
 	}
+	d.Tries = report.Tries
+	for _, secrets := range r.allSecrets() {
+		d.Tries = secret.Hidden(secrets, d.Tries)
+	}
 	d.Findings, tests = nil, map[string]string{}
 	for _, f := range report.Findings {
 		d.Findings = append(d.Findings, r.recorded(f))

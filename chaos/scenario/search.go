@@ -18,6 +18,7 @@ type Search struct {
 	Sequences int           // 0: no limit
 	Against   string        // a release of Kafka or a profile; "": the reference broker
 	Steps     []string      // one sequence, instead of generated ones
+	Tests     []string      // fixed tests of the suite, instead of generated sequences
 	Finding   string        // the signature that Steps test; "": each difference counts
 	Shrink    time.Duration // for shrinking what Steps show; 0: none
 	Confirm   time.Duration // after For, for confirming the differences seen; 0: half a minute
@@ -47,7 +48,10 @@ const (
 )
 
 // On reports whether there is a search.
-func (x Search) On() bool { return x.generates() || len(x.Steps) > 0 || x.Extremes }
+func (x Search) On() bool { return x.generates() || x.IsGiven() || x.Extremes }
+
+// IsGiven reports whether the scenario names what is sent.
+func (x Search) IsGiven() bool { return len(x.Steps)+len(x.Tests) > 0 }
 
 func (x Search) generates() bool { return x.For > 0 || x.Sequences > 0 }
 
@@ -65,7 +69,7 @@ func (x Search) Expected() time.Duration {
 	if x.Extremes {
 		return trialLasts
 	}
-	return searchAround + x.Shrink + cmp.Or(x.For, time.Duration(x.Sequences)*sequenceLasts)
+	return searchAround + x.Shrink + cmp.Or(x.For, time.Duration(x.Sequences+len(x.Tests))*sequenceLasts)
 }
 
 // Words are as in "generated sequences for 45s, at most 300".
@@ -77,6 +81,8 @@ func (x Search) Words() string {
 		return english.Plural(len(x.Steps), "extreme value")
 	case len(x.Steps) > 0:
 		return "one given sequence"
+	case len(x.Tests) > 0:
+		return english.Plural(len(x.Tests), "test") + " of the suite"
 	case x.For == 0:
 		return fmt.Sprint(x.Sequences, " generated sequences")
 	case x.Sequences == 0:
@@ -90,6 +96,7 @@ func (x *Search) fields(o *yamlfile.Object) {
 	yamlfile.Number(o, "sequences", &x.Sequences, 0, 1, maxSequences)
 	o.Text("against", &x.Against, "")
 	o.Lines("steps", &x.Steps)
+	o.Lines("tests", &x.Tests)
 	o.Text("finding", &x.Finding, "")
 	o.Duration("shrink", &x.Shrink, 0, minSearch, maxDuration)
 	o.Duration("confirm", &x.Confirm, 0, minSearch, maxDuration)
@@ -101,6 +108,8 @@ func (x *Search) fields(o *yamlfile.Object) {
 	o.Lines("without", &x.Without)
 	switch {
 	case !o.Reading():
+	case o.Has("tests") && (len(x.Tests) == 0 || slices.ContainsFunc(notWithTests, o.Has)):
+		o.Fail("tests", "list names that soak gate --list prints, and leave out the other fields", "tests: it needs some names, and nothing else")
 	case x.Extremes && (o.Has("against") || o.Has("sequences")):
 		o.Fail("extremes", "leave out against and sequences", "extremes: a trial has no second server")
 	case x.Extremes:
@@ -119,8 +128,10 @@ func (x *Search) fields(o *yamlfile.Object) {
 	}
 }
 
+var notWithTests = []string{"for", "sequences", "against", "steps", "confirm", "extremes", "families"}
+
 // ofLoad are the fields that mean nothing without topics.
-var ofLoad = []string{"intervals", "duration", "steady", "retention_check", "workloads", "faults", "mix", "liveness", "situations", "minimums"}
+var ofLoad = []string{"intervals", "duration", "time_limit", "steady", "retention_check", "workloads", "faults", "mix", "liveness", "situations", "minimums"}
 
 // OnlySearches reports whether the scenario has a search, and neither load nor faults.
 func (s *Scenario) OnlySearches() bool { return s.Search.On() && len(s.Topics) == 0 }
@@ -137,7 +148,7 @@ func (s *Scenario) resolveSearch(f Flags) (*Scenario, error) {
 	case f.Intervals > 0:
 		return nil, &Error{Msg: "--intervals: the scenario " + s.Name + " only searches, and counts none", Hint: "--duration 10m"}
 	case f.Duration == 0:
-	case len(s.Search.Steps) > 0 && !s.Search.Extremes:
+	case s.Search.IsGiven() && !s.Search.Extremes:
 		return nil, &Error{Msg: "--duration: the scenario " + s.Name + " only sends its steps", Hint: "leave it out"}
 	case f.Duration < minSearch:
 		return nil, &Error{Msg: fmt.Sprintf("a search of %s is too short", f.Duration), Hint: fmt.Sprint("give it ", minSearch, " or more")}

@@ -19,6 +19,8 @@ type namedCheck struct {
 
 const everyCheck = "*"
 
+const doesNotApply = "it does not apply to this server"
+
 // namedChecks is searched in order. The checks up to a first topic always run.
 var namedChecks = []namedCheck{
 	{"api-versions", Versions, "the list of requests", ""},
@@ -177,7 +179,7 @@ func (r *Report) resultsNamed(name string) []Result {
 		return own
 	}
 	c := namedChecks[slices.IndexFunc(namedChecks, func(c namedCheck) bool { return c.name == name })]
-	missing := Result{Name: name, Area: c.area, Check: name, Outcome: NotTested, Why: "it does not apply to this server"}
+	missing := Result{Name: name, Area: c.area, Check: name, Outcome: NotTested, Why: doesNotApply}
 	if basis == nil && r.Cut == "" { // such a check has a result only if something is amiss
 		missing.Outcome, missing.Why = Works, ""
 	}

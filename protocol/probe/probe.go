@@ -55,6 +55,8 @@ type Server struct {
 	// Timeout is how long a response may take, and how long a retriable error may last. For a
 	// server that is slow at other requests, the probe waits up to six times as long.
 	Timeout time.Duration
+	// Within bounds the whole probe of a Disposable server. The report is then cut short. 0: no limit.
+	Within time.Duration
 	// Stated is what the server's profile says already. No line is suggested for it.
 	Stated Stated
 	// Promised are the areas that the profile says the server offers.
@@ -151,10 +153,19 @@ func probe(ctx context.Context, s Server, short bool) (*Report, error) {
 			return &Report{}, err
 		}
 	}
+	limited := ctx
+	if s.Within > 0 {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithTimeout(ctx, s.Within)
+		defer cancel()
+	}
 	var all crashes
 	for {
 		p := newProber(s, short, all)
-		c, err := p.run(ctx)
+		c, err := p.run(limited)
+		if limited.Err() != nil && ctx.Err() == nil && len(p.report.Results) > 0 {
+			p.report.Cut, s.Nodes, err = "the probe's time was over", nil, nil
+		}
 		if c != nil {
 			all = append(all, c)
 		}

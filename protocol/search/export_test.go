@@ -90,3 +90,28 @@ func (b Bench) SearchConsumerGroups(ctx context.Context, signature string, seque
 	}
 	return b.s.finish(), nil
 }
+
+// Refusals plays steps on the second server, as they are written or fitted. It returns the error
+// code of each change, and 0 for a read.
+func (b Bench) Refusals(t *testing.T, lines []string, isFitted bool) []int16 {
+	t.Helper()
+	steps, err := parseSequence(lines)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if isFitted {
+		steps = b.s.fitTest("", steps).steps
+	}
+	p := b.s.newPlay(b.s.second, steps, searching)
+	if err := b.s.playOnSecond(t.Context(), []*play{p}); err != nil || len(steps) != len(lines) {
+		t.Fatalf("%d of %d steps can be sent: %v", len(steps), len(lines), err)
+	}
+	var codes []int16
+	for i, r := range p.results {
+		if !steps[i].changes() {
+			r.view = nil
+		}
+		codes = append(codes, int16(r.view.refusal()))
+	}
+	return codes
+}

@@ -107,6 +107,9 @@ type generator struct {
 	mortal    []string // members and producers whose time-outs are brief
 	grace     int      // changes from the start of a brief timer to the wait; 0: no wait is to come
 
+	// plainUntil keeps changes from being odd while so many or more are still to come; 0: none.
+	plainUntil int
+
 	latest  outcome // of the step before
 	changes int     // until the next act
 	plot    []disruption
@@ -204,7 +207,8 @@ func (g *generator) move(from []move, mayBeOdd bool) {
 		if !ok || g.dropsPendingOffsets(m.key) || g.placesItself(m.key) || a.passesInvited(m.key) {
 			continue
 		}
-		s := g.draw(m.key, a, mayBeOdd && !a.flawed && g.rand.OneIn(5))
+		staysPlain := g.plainUntil > 0 && kindOf(m.key).changes && (g.changes >= g.plainUntil || len(g.plot) > 0)
+		s := g.draw(m.key, a, mayBeOdd && !staysPlain && !a.flawed && g.rand.OneIn(5))
 		if s == nil {
 			continue
 		}

@@ -53,6 +53,7 @@ type play struct {
 	known    knownRanks        // it need not wait for these to pass
 	sought   *inquiry          // whose difference it is to show again; it passes over all others
 	goesOn   bool              // past a new difference
+	isTest   bool              // of the corpus: it ends at its first hang
 	met      knownRanks        // differences that it has gone past, and need not wait for again
 	stressed []area            // by its generator
 
@@ -332,6 +333,9 @@ func (p *play) worthWaiting(found []*difference, since time.Time) bool {
 		return false
 	}
 	return slices.ContainsFunc(found, func(d *difference) bool {
+		if p.isTest && p.stage.isLasting(d) {
+			return p.isNew(d) && !p.met.has(d) && elapsed < p.pace.lag/8
+		}
 		waitsLonger := p.sought == nil && d.consequence.Harm == clientharm.Data
 		return p.isNew(d) && !p.met.has(d) && (elapsed < p.pace.lag || waitsLonger)
 	})
@@ -379,7 +383,11 @@ func (p *play) judge(j, i int) {
 		} else if d.harm == Harmless || !lawfulPart {
 			p.found = append(p.found, sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: got, want: want})
 			p.ended = p.ended || d.parts || p.isNew(d) && !p.goesOn
-			if p.isDrawn() && d.harm != Harmless {
+			p.ended = p.ended || (p.isTest && d.endsTest())
+			if p.isTest && !p.met.has(d) {
+				p.stage.countLasting(d)
+			}
+			if (p.isDrawn() || p.isTest) && d.harm != Harmless {
 				p.met[d.signature()] = d.rank()
 			}
 		}

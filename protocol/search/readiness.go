@@ -18,8 +18,7 @@ const (
 	inSync                  // each ISR has just the replicas that are up
 )
 
-// recovery is how long nodes may take to serve after a disruption.
-const recovery = 90 * time.Second
+const usualRecovery = 90 * time.Second
 
 const readinessPause = 250 * time.Millisecond
 
@@ -65,10 +64,10 @@ func (st *stage) awaitRecovery(ctx context.Context, up int, isLate func() bool) 
 		case isStuck && now >= best && waited > unlisting:
 			st.unwell = false
 			return
-		case waited > recovery && now > unready:
+		case waited > st.recovery && now > unready:
 			st.stuckAt[up] = now
 		}
-		st.unwell = waited > recovery || isLate()
+		st.unwell = waited > st.recovery || isLate()
 		if st.unwell {
 			return
 		}

@@ -26,6 +26,9 @@
 // Sequences with groups of KIP-848, share groups or ACLs are ruled: package protocolrules judges
 // them, so they need no second server (ruled.go).
 //
+// The suite of `soak gate` plays fixed sequences instead: the corpus (corpus.go, tests.go,
+// batch.go).
+//
 // It must not predict any other response: the second server is its only model.
 package search
 
@@ -70,6 +73,8 @@ type Options struct {
 	FailFast  bool          // end at the first harmful finding, and do not shrink it
 	// Steps replaces the search by this one sequence, as in Finding.Steps.
 	Steps []string
+	// Tests replaces the search by these tests of the Corpus.
+	Tests []string
 	// Finding is the signature that Steps test. Other differences before their last step are passed
 	// over then.
 	Finding string
@@ -155,5 +160,6 @@ type Report struct {
 	Findings                      []Finding // the worst first
 	UnconfirmedHangs              []string  // sentences of requests without a response, which there was no time to repeat
 	Tallies                       []Tally
+	Tries                         []failure.Try // of Options.Tests
 	Notes                         []string
 }

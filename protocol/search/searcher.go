@@ -116,8 +116,9 @@ func (s *searcher) meet(ctx context.Context) error {
 }
 
 func (s *searcher) run(ctx context.Context) error {
+	s.server.keepChangesApart(s.Tests != nil) // a deadlock now would pass for a lack of features
 	err := s.meet(ctx)
-	if err == nil && s.Steps == nil {
+	if err == nil && s.Steps == nil && s.Tests == nil {
 		err = s.lookIntoColdStart(ctx)
 	}
 	if crash := s.Server.Crashed(); crash != nil {
@@ -129,6 +130,9 @@ func (s *searcher) run(ctx context.Context) error {
 	}
 	if s.Steps != nil {
 		return s.replay(ctx)
+	}
+	if s.Tests != nil {
+		return s.playTests(ctx)
 	}
 	if !s.offer.has(kmsg.CreateTopics) {
 		s.report.Notes = append(s.report.Notes, "the server does not offer CreateTopics, so sequences have no topics")

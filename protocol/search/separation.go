@@ -13,6 +13,12 @@ import (
 // that deadlocks between such a change and another request would stop again and again.
 type separation struct {
 	isOn atomic.Bool
+	// isStrict sends every change alone. A fixed test has no other way around a deadlock.
+	isStrict atomic.Bool
+	// openUntil is in Unix ns. While a strict separation's changes get no response, it lets all pass:
+	// each would otherwise hold the others up in turn, and the check of the service with them.
+	openUntil  atomic.Int64
+	unanswered atomic.Int32 // changes in a row
 
 	// queue is held by the request that enters next, and by a change for as long as it is inside.
 	queue  chan struct{}
@@ -29,17 +35,37 @@ func (s *separation) enter(req kmsg.Request) (leave func()) {
 		return func() {}
 	}
 	s.queue <- struct{}{}
-	longest := time.Second
-	if k.changes && k.route == toController {
-		s.others.Wait()
-		leave, longest = sync.OnceFunc(func() { <-s.queue }), 4*time.Second
-	} else {
-		s.others.Add(1)
-		leave = sync.OnceFunc(s.others.Done)
+	if time.Now().UnixNano() < s.openUntil.Load() {
 		<-s.queue
+		return func() {}
 	}
-	time.AfterFunc(longest, leave)
+	if k.changes && (k.route == toController || s.isStrict.Load()) {
+		return s.enterAlone()
+	}
+	s.others.Add(1)
+	leave = sync.OnceFunc(s.others.Done)
+	<-s.queue
+	time.AfterFunc(time.Second, leave)
 	return leave
+}
+
+// enterAlone is called with the queue held.
+func (s *separation) enterAlone() (leave func()) {
+	const longest = 4 * time.Second
+	s.others.Wait()
+	release := sync.OnceFunc(func() { <-s.queue })
+	overdue := time.AfterFunc(longest, func() {
+		if s.isStrict.Load() && s.unanswered.Add(1) > 1 {
+			s.openUntil.Store(time.Now().Add(2 * doubtAfter).UnixNano())
+		}
+		release()
+	})
+	return func() {
+		if overdue.Stop() {
+			s.unanswered.Store(0)
+		}
+		release()
+	}
 }
 
 // separatedConn is a Conn whose requests keep to a separation.

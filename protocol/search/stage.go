@@ -39,6 +39,8 @@ type stage struct {
 	healthy readiness         // that new nodes have reached
 	stuckAt map[int]readiness // that a whole wait has ended with, by the number of brokers that were up
 	timeUp  time.Time         // the end of Options.For; zero: none
+	// recovery is how long nodes may take to serve after a disruption.
+	recovery time.Duration
 
 	firstPatience time.Duration // for a response while the search meets new nodes
 	ignored       kmsg.Request  // the first that got none then, although its retry did
@@ -59,6 +61,7 @@ type stage struct {
 	led     bool
 	deleted time.Time // when a topic last was
 	tallies map[tallyKey]*Tally
+	lasting map[string]int // by signature: the tests in which a difference has outlasted its wait
 }
 
 type tallyKey struct {
@@ -70,8 +73,8 @@ func newStage(c Cluster, o Options) *stage {
 	return &stage{
 		cluster: &stageNodes{Cluster: c}, replicas: o.Replicas, sharesStorage: o.SharedStorage, exact: o.Exact, tested: o.Finding,
 		without: o.Without, releases: o.Releases, dropsMetadata: o.NoCommitMetadata,
-		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
-		firstPatience: searching.response, places: make(chan struct{}, atOnce),
+		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{}, lasting: map[string]int{},
+		firstPatience: searching.response, recovery: usualRecovery, places: make(chan struct{}, atOnce),
 		avoided: map[tallyKey]bool{}, stuckAt: map[int]readiness{}, service: service{turn: make(chan struct{}, 1)},
 	}
 }
@@ -277,7 +280,7 @@ func (st *stage) perform(ctx context.Context, plays []*play, doing func(string))
 			return ctx.Err()
 		}
 		d = cmp.Or(d, startOne)
-		doing(fmt.Sprintf("%s; waiting for %v at most", d, recovery))
+		doing(fmt.Sprintf("%s; waiting for %v at most", d, st.recovery))
 		earlier := resumeStream
 		resumeStream = st.stream.pause()
 		earlier()

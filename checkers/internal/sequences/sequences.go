@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/history/failure"
 )
 
 // ID of the checker.
@@ -69,6 +70,9 @@ func (c *sequences) Finish() judge.Verdict {
 	if s.Extremes != nil {
 		return c.Verdict(int64(s.Requests), "requests", trialHolds(s), slices.Concat(trialGaps(s), missing))
 	}
+	if len(s.Tries) > 0 {
+		return c.verdictOfTests(s, missing)
+	}
 	compared := judge.Measure{Name: MeasureCompared, Needed: leastCompared}
 	for _, t := range s.Tallies {
 		compared.Seen += int64(t.Compared)
@@ -81,6 +85,24 @@ func (c *sequences) Finish() judge.Verdict {
 		v.Measures = append(v.Measures, compared)
 	}
 	return v
+}
+
+// verdictOfTests is that of a run with tests of the suite. Their failures are among the findings.
+func (c *sequences) verdictOfTests(s *history.Search, missing []string) judge.Verdict {
+	var passed int64
+	for _, try := range s.Tries {
+		passed += int64(judge.Btoi(try.Outcome == failure.Passes))
+		if try.Outcome == failure.Undecided {
+			missing = append(missing, try.Test+" is undecided: "+try.Why)
+		}
+	}
+	if s.Cut != "" {
+		missing = append(missing, s.Cut)
+	}
+	if passed == 0 {
+		missing = append(missing, "no test has passed")
+	}
+	return c.Verdict(int64(len(s.Tries)), "tests", judge.Plural(passed, "test")+" of the suite passed", missing)
 }
 
 // gaps say why a search without a violation proves nothing.

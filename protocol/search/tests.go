@@ -1,0 +1,163 @@
+package search
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history/failure"
+)
+
+// This file plays the fixed sequences of Options.Tests. They share the nodes, and the restarts of
+// one plot. Nothing is shrunk or confirmed here: the caller repeats the tests that it doubts.
+
+// testRecovery is how long the nodes have after a restart. Then the next steps say what is wrong.
+const testRecovery = 20 * time.Second
+
+// testCase is a Test that is fitted to the server.
+type testCase struct {
+	name    string
+	steps   sequence
+	numbers []int    // of the steps in the Test, from 1
+	lacking []string // the requests that were left out
+	isAsked bool     // false if it only plays for SideBySide
+	second  *play    // on the second server; nil until that has played it
+}
+
+// neededByArea has the requests without which the tests of an area would check nothing.
+var neededByArea = map[string][]kmsg.Key{
+	"configs":      {kmsg.DescribeConfigs},
+	"records":      {kmsg.Produce, kmsg.Fetch},
+	"idempotence":  {kmsg.InitProducerID},
+	"groups":       {kmsg.JoinGroup},
+	"commits":      {kmsg.OffsetCommit},
+	"transactions": {kmsg.AddPartitionsToTxn, kmsg.EndTxn},
+}
+
+func (s *searcher) playTests(ctx context.Context) error {
+	s.server.recovery = testRecovery
+	if s.joinsAtOnce(ctx) {
+		offered := s.second.traits.versions[kmsg.JoinGroup]
+		s.second.traits.versions[kmsg.JoinGroup] = [2]int16{offered[0], firstWithMemberIDRequired - 1}
+	}
+	s.server.keepChangesApart(false)
+	byPlot, err := s.fitTests()
+	if err != nil {
+		return err
+	}
+	upsetting := map[kmsg.Key]bool{}
+	for _, plot := range slices.Sorted(maps.Keys(plotEndings)) {
+		batch := testBatch{searcher: s, upsetting: upsetting}
+		if err := batch.play(ctx, byPlot[plot]); err != nil {
+			return err
+		}
+		together := failure.Try{Test: SideBySide + plotEndings[plot], Outcome: failure.Passes}
+		if len(byPlot[plot]) == 0 {
+			together.Outcome, together.Why = failure.Unsupported, "the server can have none of its sequences"
+		}
+		if batch.unexplained != nil {
+			together.Add(s.upsetSymptom(batch.unexplained, nil))
+		}
+		// An upset that no test explains is reported even if nobody has asked for this test.
+		if s.isAsked(together.Test) || together.Outcome == failure.Fails {
+			s.report.Tries = append(s.report.Tries, together)
+		}
+		// What these tests have left behind must not meet the restarts of the next ones.
+		s.server.unwell = s.server.unwell || len(byPlot[plot]) > 0
+	}
+	return nil
+}
+
+func (s *searcher) isAsked(name string) bool { return slices.Contains(s.Tests, name) }
+
+// fitTests returns the tests that can be played, by their plots. It reports the others.
+func (s *searcher) fitTests() (map[string][]*testCase, error) {
+	byPlot := map[string][]*testCase{}
+	for _, t := range Corpus() {
+		steps, err := parseSequence(t.Steps)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", t.Name, err)
+		}
+		addsLoad := s.isAsked(SideBySide + plotEndings[steps.plot()])
+		if len(steps) == 0 || (!s.isAsked(t.Name) && !addsLoad) {
+			continue
+		}
+		c := s.fitTest(t.Name, steps)
+		if why := s.whyUnplayable(c); why == "" {
+			byPlot[steps.plot()] = append(byPlot[steps.plot()], c)
+		} else {
+			s.endTest(c, failure.Try{Outcome: failure.Unsupported, Why: why})
+		}
+	}
+	return byPlot, nil
+}
+
+func (s *searcher) fitTest(name string, steps sequence) *testCase {
+	c := &testCase{name: name, isAsked: s.isAsked(name)}
+	for i, given := range steps {
+		if fitted := s.offer.fit(given); fitted != nil {
+			c.steps, c.numbers = append(c.steps, fitted), append(c.numbers, i+1)
+		} else if !slices.Contains(c.lacking, given.kind.name()) {
+			c.lacking = append(c.lacking, given.kind.name())
+		}
+	}
+	return c
+}
+
+// whyUnplayable is "" if the server has all that a test needs.
+func (s *searcher) whyUnplayable(c *testCase) string {
+	area := failure.AreaOf(c.name)[len(TestPrefix):]
+	for _, key := range append([]kmsg.Key{kmsg.CreateTopics}, neededByArea[area]...) {
+		if !s.offer.has(key) {
+			return "the server does not offer " + key.Name()
+		}
+	}
+	if s.checkDisruptions(c.steps) != nil {
+		return "it needs nodes that keep their data when they restart, and three replicas if one is to be down"
+	}
+	return ""
+}
+
+func (s *searcher) endTest(c *testCase, try failure.Try) {
+	if c.isAsked {
+		try.Test = c.name
+		s.report.Tries = append(s.report.Tries, try)
+		s.report.Sequences++
+	}
+	s.doing("")
+}
+
+func (st *stage) countLasting(d *difference) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.lasting[d.signature()]++
+}
+
+// isLasting reports whether several tests have waited in vain for such a difference to pass. It is
+// no lag then, and an old bug that most tests meet must not cost each of them seconds.
+func (st *stage) isLasting(d *difference) bool {
+	const enough = 3
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	return st.lasting[d.signature()] >= enough
+}
+
+// keepChangesApart sends each change alone, or ends that. It is slow, but spares a server
+// that deadlocks between a change and another request.
+func (st *stage) keepChangesApart(isOn bool) {
+	if st.cluster.separation != nil {
+		st.cluster.separation.isOn.Store(isOn)
+		st.cluster.separation.isStrict.Store(isOn)
+		st.cluster.separation.openUntil.Store(0)
+	}
+}
+
+// endsTest is true for a hang, as each further step would wait as long.
+func (d *difference) endsTest() bool {
+	got, _, _ := d.codes()
+	return d.harm != Harmless && (d.got == silent || passing.has(got))
+}

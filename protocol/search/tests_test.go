@@ -1,0 +1,137 @@
+package search_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history/failure"
+	"soak/internal/testkit/longtest"
+	"soak/protocol/search"
+)
+
+// testsOf names the tests of the corpus that begin so. mustHave is "" or a text of their steps.
+func testsOf(prefix, mustHave string) []string {
+	var names []string
+	for _, test := range search.Corpus() {
+		if strings.HasPrefix(test.Name, search.TestPrefix+prefix) && strings.Contains(strings.Join(test.Steps, "\n"), mustHave) {
+			names = append(names, test.Name)
+		}
+	}
+	return names
+}
+
+func withOutcome(tries []failure.Try, outcome failure.TestOutcome) []string {
+	var names []string
+	for _, try := range tries {
+		if try.Outcome == outcome {
+			names = append(names, try.Test)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+func TestTheUnchangedBrokerPassesTheWholeCorpus(t *testing.T) {
+	longtest.Medium(t)
+	o := options(t, nil)
+	o.Tests = testsOf("", "")
+	tries := run(t, o).Tries
+	if len(tries) != len(o.Tests) || len(tries) < 200 {
+		t.Errorf("%d tries for %d tests, want one for each of several hundred", len(tries), len(o.Tests))
+	}
+	for _, try := range tries {
+		if try.Outcome != failure.Passes || len(try.Symptoms) > 0 || try.EndedAt > 0 {
+			t.Errorf("want a plain pass: %+v", try)
+		}
+	}
+}
+
+// A step that its new version turns into a refused one would leave its test green and empty.
+func TestANewerVersionKeepsWhatEachStepDoes(t *testing.T) {
+	longtest.Medium(t)
+	bench := search.NewBench(t, options(t, nil))
+	for _, test := range search.Corpus() {
+		written, fitted := bench.Refusals(t, test.Steps, false), bench.Refusals(t, test.Steps, true)
+		for i := range min(len(written), len(fitted)) {
+			if (written[i] == 0) != (fitted[i] == 0) {
+				t.Errorf("%s: %.60s gets the code %d, and %d once it is fitted", test.Name, test.Steps[i], written[i], fitted[i])
+				break
+			}
+		}
+	}
+}
+
+func TestACrashCostsOnlyItsOwnTests(t *testing.T) {
+	longtest.Medium(t)
+	o := options(t, func(c *tampered, req kmsg.Request, _ kmsg.Response) error {
+		if req.Key() != kmsg.DeleteGroups.Int16() {
+			return nil
+		}
+		c.crash = errors.New("panic: no such group")
+		return search.ErrClosed
+	})
+	deleting := testsOf("commits", "DeleteGroups")[:3]
+	others := slices.DeleteFunc(testsOf("commits", ""), func(name string) bool { return slices.Contains(testsOf("", "DeleteGroups"), name) })
+	o.Tests = slices.Concat(deleting, others)
+	tries := run(t, o).Tries
+	if failed, passed := withOutcome(tries, failure.Fails), withOutcome(tries, failure.Passes); !slices.Equal(failed, deleting) || !slices.Equal(passed, others) {
+		t.Errorf("%q fail and %q pass, want %q and %q", failed, passed, deleting, others)
+	}
+}
+
+func TestAnotherWrongResponseIsAnotherValueAtTheSamePlace(t *testing.T) {
+	firstSymptom := func(shift int64) failure.Symptom {
+		o := options(t, on(func(r *kmsg.OffsetFetchResponse) {
+			for _, topic := range r.Topics {
+				for i := range topic.Partitions {
+					topic.Partitions[i].Offset += shift
+				}
+			}
+		}))
+		o.Tests = testsOf("commits", "OffsetFetch v6")[:1]
+		tries := run(t, o).Tries
+		if len(tries) != 1 || tries[0].Outcome != failure.Fails {
+			t.Fatalf("want one try that fails: %+v", tries)
+		}
+		return tries[0].Symptoms[0]
+	}
+	a, again, b := firstSymptom(5), firstSymptom(5), firstSymptom(7)
+	if a.Place != b.Place || a.Value == b.Value || a.Value != again.Value || a.Expected == "" || a.Facts.Sent == "" {
+		t.Errorf("want one place, a value for each defect, and the evidence: %+v and %+v", a, b)
+	}
+}
+
+func TestTheTestsOfAMissingFeatureAreNotOffered(t *testing.T) {
+	o := options(t, nil)
+	o.Without = []string{"transactions"}
+	lacking, other := testsOf("transactions", "")[:2], testsOf("records", "")[:1]
+	o.Tests = slices.Concat(lacking, other)
+	tries := run(t, o).Tries
+	if got := withOutcome(tries, failure.Unsupported); !slices.Equal(got, lacking) || !slices.Equal(withOutcome(tries, failure.Passes), other) {
+		t.Errorf("%q are not offered, want %q; the tries are %+v", got, lacking, tries)
+	}
+}
+
+// The nodes stop when they have had more topics than one test creates.
+func TestAStopThatNoTestCausesAloneIsStillAFailure(t *testing.T) {
+	longtest.Medium(t)
+	const bearable = 12
+	created := 0
+	nodes := &standIn{swallows: func(n *standIn, req kmsg.Request) bool {
+		if req.Key() == kmsg.CreateTopics.Int16() {
+			if created++; created == bearable {
+				n.isStopped = true
+			}
+		}
+		return n.isStopped && req.Key() != kmsg.ApiVersions.Int16()
+	}}
+	asked := slices.DeleteFunc(testsOf("records", ""), func(name string) bool { return strings.Contains(name, "-all") || strings.Contains(name, "-one") })
+	tries := searchStandIn(t, nodes, search.Options{Tests: asked[:20]}).Tries
+	if failed := withOutcome(tries, failure.Fails); !slices.Equal(failed, []string{search.SideBySide}) || len(withOutcome(tries, failure.Passes)) != 20 {
+		t.Errorf("%q fail, want only %s; %d of 20 pass", failed, search.SideBySide, len(withOutcome(tries, failure.Passes)))
+	}
+}

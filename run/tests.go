@@ -1,0 +1,91 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/chaos/scenario"
+	"soak/history"
+	"soak/internal/input/secret"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/node/machine"
+	"soak/protocol/probe"
+	"soak/protocol/search"
+)
+
+// This file makes the tests of the suite that are sequences of requests: the checks of the probe,
+// and the corpus. They take the place of a run's search, so they have a folder and a verdict.
+
+// A hang must cost the suite seconds. The probe still waits longer for a server that is slow at all
+// requests.
+const (
+	probeTimeout = 5 * time.Second
+	probeLimit   = time.Minute
+)
+
+// checkTests refuses a name that is no test, and a list with tests of both kinds.
+func (o *Options) checkTests() error {
+	names := probe.Tests()
+	if !o.probes() {
+		names = nil
+		for _, t := range search.Corpus() {
+			names = append(names, t.Name)
+		}
+	} else if o.Driver == Simulated {
+		return &scenario.Error{Msg: "search: tests: the probe needs real nodes", Hint: "use --driver process"}
+	}
+	for _, name := range o.Plan.Search.Tests {
+		if !slices.Contains(names, name) {
+			return &scenario.Error{
+				Msg:  fmt.Sprintf("search: tests: %.80q is no test of the same kind as the first", name),
+				Hint: "soak gate --list prints the names; take either those that begin with probe/, or those with sequences/",
+			}
+		}
+	}
+	return nil
+}
+
+func (o *Options) probes() bool {
+	tests := o.Plan.Search.Tests
+	return len(tests) > 0 && strings.HasPrefix(tests[0], probe.TestPrefix)
+}
+
+// probe records the tries of the probe's tests, and each wrong result as a finding.
+func (r *Run) probe(ctx context.Context, logf func(string, ...any)) error {
+	tests, d := r.o.Plan.Search.Tests, r.Desc.Search
+	server := probe.Server{
+		Only: probe.OnlyFor(tests), Timeout: machine.Stretch(probeTimeout), Within: machine.Stretch(probeLimit), Waits: true, Logf: logf,
+	}
+	report, err := Probe(ctx, r.o, r.dir(), server)
+	if report == nil || len(report.Results) == 0 {
+		return fmt.Errorf("starting its nodes: %w", err)
+	}
+	r.began.Store(true)
+	d.Tries = report.Tries(tests)
+	d.Sequences = len(d.Tries)
+	for i := range d.Tries {
+		d.Tries[i].IsSpoilt = machine.IsBusy()
+	}
+	for _, x := range report.WorstFirst() {
+		if slices.ContainsFunc(tests, func(test string) bool { return strings.HasSuffix(test, "/"+x.Name) }) {
+			d.Findings = append(d.Findings, findingOfCheck(report, x))
+		}
+	}
+	return secret.Error(err, r.hideKnown)
+}
+
+// findingOfCheck lets the checker of sequences report a wrong result.
+func findingOfCheck(report *probe.Report, x probe.Result) history.SearchFinding {
+	kind := search.WrongValue
+	if x.Harm == clientharm.Crash {
+		kind = search.Crash
+	}
+	return history.SearchFinding{
+		Harm: string(kind), Request: x.API, Versions: x.Versions, Signature: report.FindingOf(x).ID, Seen: 1,
+		Sentence: x.Check + ": " + x.Why, Impact: string(x.Harm), Consequence: x.Consequence, Facts: x.Facts,
+		Sent: []string{x.Request}, Got: x.Response, Wanted: x.Kafka,
+	}
+}
