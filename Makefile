@@ -45,6 +45,12 @@ check: ## all that CI runs (about an hour on two cores)
 kafka-facts: ## read Kafka's settings and versions anew from the jars of its releases (needs Maven and a JDK)
 	go run ./internal/kafka/kafkafacts/generate >facts.new && mv facts.new internal/kafka/kafkafacts/facts.tsv
 
+corpus: ## draw the suite's sequences anew, and keep the steps that Kafka 4.4.0 agrees with; this renames tests (10 minutes; needs Java and Maven)
+	go run ./e2e/corpus draw protocol/search/corpus.txt.gz
+	go build -o $(SOAK) ./cmd/soak
+	$(SOAK) gate --release 4.4.0 --driver process --test sequences || true # keep refuses a gate that has not run them
+	go run ./e2e/corpus keep protocol/search/corpus.txt.gz results/gates/latest
+
 fuzz: ## each decoder of outside bytes for 30 s
 	@for p in $$(grep -rl '^func Fuzz' --include=*_test.go . | xargs -n1 dirname | sort -u); do \
 	  for f in $$(grep -ho '^func Fuzz[A-Za-z0-9]*' $$p/*_test.go | awk '{print $$2}'); do \

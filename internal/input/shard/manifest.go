@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"soak/history"
@@ -28,6 +29,7 @@ const (
 	Simulated Kind = "simulated campaign"
 	Real      Kind = "campaign on a profile"
 	Hunt      Kind = "hunt"
+	Suite     Kind = "suite"
 )
 
 // Manifest says what a shard was asked to do.
@@ -110,7 +112,7 @@ func read(dir string) (m Manifest, err error) {
 	if err == nil {
 		err = m.Part.check()
 	}
-	if err == nil && m.Kind != Gate && m.Kind != Simulated && m.Kind != Real && m.Kind != Hunt {
+	if err == nil && !slices.Contains([]Kind{Gate, Simulated, Real, Hunt, Suite}, m.Kind) {
 		err = fmt.Errorf("%q is no kind of shard", m.Kind)
 	}
 	m.Finished = m.Finished && m.journalSize(dir) >= m.JournalBytes

@@ -18,6 +18,7 @@ import (
 	"soak/results"
 	"soak/results/huntreport"
 	"soak/results/observe"
+	"soak/results/scoreboard"
 	"soak/results/upgradereport"
 )
 
@@ -83,6 +84,9 @@ func (r *Result) addRun(folder *results.Folder) error {
 // begin, it reads the last one that did.
 func openGate(dir string) (*Result, error) {
 	stored, err := gate.Open("", gate.LastBegun("", dir))
+	if err == nil && localfile.Exists(filepath.Join(stored.Dir, scoreboard.File)) {
+		return openSuite(stored.Dir)
+	}
 	if err == nil {
 		err = stored.RestoreUnaccepted()
 	}
@@ -96,6 +100,17 @@ func openGate(dir string) (*Result, error) {
 	for _, left := range stored.Unaccepted() {
 		r.add(left, left.Scenario)
 	}
+	return r, nil
+}
+
+// openSuite reads the failures and changes of a gate that has run the suite.
+func openSuite(dir string) (*Result, error) {
+	board, err := scoreboard.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	r := &Result{Path: dir, Command: []string{"gate"}}
+	r.add(board.Unaccepted(), "")
 	return r, nil
 }
 

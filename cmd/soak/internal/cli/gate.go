@@ -55,25 +55,38 @@ type gateTask struct {
 
 func gateCommand(e *env) *cobra.Command {
 	on, builtIn, earlier := &onFlags{}, &settingsGate{}, &earlierGate{}
+	fixed := &suiteGate{}
 	var jobs int
 	var knownFile string
-	c := e.command("gate [FILE] [FLAGS]", "run the scenarios of a gate file, and decide: passed or failed",
-		"Run the scenarios that a gate file lists, on this machine or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
+	c := e.command("gate [FILE] [FLAGS]", "run the built-in suite on a server, or the scenarios of a gate file, and decide: passed or failed",
+		"With --profile or --release, run several hundred small tests on that server. With --baseline, fail only for what another build does better (docs/suite.md).\n"+
+			"With a file, run the scenarios that a gate file lists, on this machine or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
 			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-ID-NAME, and DIR/gates/latest points there.\n"+
 			"With --config instead of a file, a built-in gate decides whether your broker settings are safe.",
 		0, 1, func(fs *pflag.FlagSet) (int, error) {
-			if !on.dryRun {
+			if !on.dryRun && !fixed.list {
 				e.withdrawGateOnError()
 			}
 			part, err := shardOf(fs, on)
 			if err := cmp.Or(err, exclusive(fs, "json", "quiet")); err != nil {
 				return 0, err
 			}
-			if fs.Changed("shard") && fs.Changed("baseline") {
+			isSuite, err := fixed.isAsked(fs)
+			if err != nil {
+				return 0, err
+			}
+			if fs.Changed("shard") && fs.Changed("baseline") && !isSuite {
 				return 0, usage("--baseline needs all runs, and a shard has only some", "give it to soak merge")
 			}
 			e.quiet = e.quiet || e.json
 			e.stoppable("stopping: the current run is healed and judged, then the gate (a second signal stops at once)")
+			if isSuite {
+				r := suiteRequest{server: builtIn.Request, baseline: earlier.baseline, label: earlier.label, knownFile: knownFile, part: part}
+				if fs.Changed("jobs") {
+					r.jobs = jobs
+				}
+				return fixed.run(e, fs, r)
+			}
 			plan, err := builtIn.load(e, fs, on)
 			if e.stop.asked() {
 				return e.stop.code(), nil
@@ -108,6 +121,8 @@ func gateCommand(e *env) *cobra.Command {
 			return g.onThisMachine(scenarios)
 		})
 	c.Example = "examples:\n" +
+		"  soak gate --profile ./mine.yaml                              what works in your server, and what does not\n" +
+		"  soak gate --profile ./mine.yaml --baseline binary=./base     what has this build broken?\n" +
 		"  soak gate release.yaml                                       run a gate file on this machine\n" +
 		"  soak gate --config server.properties                         test your settings on fresh Kafka clusters\n" +
 		"  soak gate release.yaml --on kubernetes --runner-image IMAGE  run a gate file in pods"
@@ -115,12 +130,13 @@ func gateCommand(e *env) *cobra.Command {
 	e.jsonFlag(c, "print one JSON object with the result")
 	e.quietFlag(c, "print the result only")
 	e.verboseFlag(c)
-	c.Flags().IntVar(&jobs, "jobs", 1, "make up to this many runs at a time, if the machine has room; a real run with thresholds or a baseline runs alone")
+	c.Flags().IntVar(&jobs, "jobs", 1, "make up to this many runs at a time, if the machine has room; a real run with thresholds or a baseline runs alone. The suite chooses by itself")
 	positive(c.Flags(), "jobs")
 	c.Flags().StringVar(&knownFile, "known", "", "also accept the failures and gaps that this file lists in known_failures")
 	shardFlag(c.Flags(), "run")
 	earlier.add(c)
 	builtIn.add(c)
+	fixed.add(c)
 	on.add(c, 2, false)
 	return c
 }

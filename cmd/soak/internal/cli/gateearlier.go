@@ -49,6 +49,7 @@ type earlierGate struct {
 
 func (f *earlierGate) add(c *cobra.Command) {
 	f.baselineFlags.add(c)
+	c.Flags().Lookup("baseline").Usage += ". For the suite: an earlier gate, a release, image=IMAGE, or a variable of --set"
 	c.Flags().StringVar(&f.failed, "failed", "", "repeat only what did not pass in this gate, such as gates/latest, with the same seeds")
 	labelFlag(c, &f.label)
 }

@@ -24,12 +24,12 @@ type settingsGate struct{ launch.Request }
 func (s *settingsGate) add(c *cobra.Command) {
 	fs := c.Flags()
 	configFlag(fs, &s.Config, "test whether these broker settings are safe; soak chooses the scenarios")
-	fs.StringVar(&s.Profile, "profile", "", "with --config: the server to start (default: kafka)")
+	fs.StringVar(&s.Profile, "profile", "", "the server to test with the suite, or with --config (default: kafka)")
 	suggest(c, "profile", profiles.Names())
 	releaseFlag(fs, &s.Release)
-	fs.Lookup("release").Usage = "with --config: the release of Apache Kafka to start, as for soak run"
-	fs.StringToStringVar(&s.Set, "set", nil, "with --config: set a variable of the profile, such as home=/opt/kafka; may be repeated")
-	fs.StringVar(&s.Image, "image", "", "with --config: container image of the nodes (default: the profile's)")
+	fs.Lookup("release").Usage = "the release of Apache Kafka to start, as for soak run"
+	fs.StringToStringVar(&s.Set, "set", nil, "set a variable of the profile, such as home=/opt/kafka; may be repeated")
+	fs.StringVar(&s.Image, "image", "", "container image of the nodes (default: the profile's)")
 }
 
 // load reads the gate file, or makes the built-in gate.
@@ -44,7 +44,7 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet, on *onFlags) (*gate.Plan,
 		}
 		return gate.Load(fs.Arg(0), time.Now())
 	case s.Config == "":
-		return nil, usage("soak gate needs a gate file, or your settings", "soak gate release.yaml; or soak gate --config server.properties")
+		return nil, usage("soak gate needs a gate file, or your settings, or a server", "soak gate --profile ./mine.yaml; soak gate release.yaml; or soak gate --config server.properties")
 	}
 	for _, path := range profiles.ConfigPaths(s.Config) {
 		if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {

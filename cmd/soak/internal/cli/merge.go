@@ -37,7 +37,7 @@ func mergeCommand(e *env) *cobra.Command {
 			}
 			e.withdrawMergedOnError(set.Shards[0])
 			kind := set.Shards[0].Kind
-			if fs.Changed("known") && (kind == shard.Gate || kind == shard.Hunt) {
+			if fs.Changed("known") && (kind == shard.Gate || kind == shard.Hunt || kind == shard.Suite) {
 				return 0, usage("--known is for campaigns, and these are shards of a "+string(kind), "leave it out: the shards have accepted their failures")
 			}
 			if kind == shard.Gate {
@@ -45,6 +45,9 @@ func mergeCommand(e *env) *cobra.Command {
 			}
 			if fs.Changed("baseline") {
 				return 0, usage("--baseline is for gates, and these are shards of a "+string(kind), "leave it out")
+			}
+			if kind == shard.Suite {
+				return e.mergeSuite(set)
 			}
 			if kind == shard.Hunt {
 				return e.mergeHunt(set)

@@ -55,7 +55,7 @@ func (e *env) withdrawHuntOnError(fs *pflag.FlagSet) {
 func (e *env) withdrawMergedOnError(first shard.Stored) {
 	e.markNotBegun = nil
 	switch first.Kind {
-	case shard.Gate:
+	case shard.Gate, shard.Suite:
 		e.withdrawGateOnError()
 	case shard.Hunt:
 		var details struct{ Folder string } // of the hunt, where the shard ran

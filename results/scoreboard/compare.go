@@ -1,0 +1,218 @@
+package scoreboard
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"soak/history/failure"
+)
+
+// This file compares what two builds did in one test. A symptom is news if the baseline has never
+// shown it. News is red once it has repeated, while the baseline stayed without it in turn.
+
+const (
+	// A young server has dozens of symptoms that come and go. For one that comes every second time,
+	// four sightings against five tries without it happen by chance about once in 200 gates.
+	sightingsToConfirm = 4
+	// missesToSetAside tries without the news end its confirmation.
+	missesToSetAside = 2
+	// muchMoreDamage is the factor by which a loss must grow to be news.
+	muchMoreDamage = 10
+)
+
+type comparison struct {
+	*Test
+	canTryBase  bool
+	accepted    Acceptance
+	harmsInArea []failure.Rank // of the baseline, in any test
+	base        []failure.Try  // those of Test.Base that count
+}
+
+// comparableBase leaves out the baseline's tries that a busy machine has delayed, if it has spared
+// the tested build. They would excuse a real hang.
+func (c *comparison) comparableBase() []failure.Try {
+	if slices.ContainsFunc(c.Tries, func(try failure.Try) bool { return try.IsSpoilt }) {
+		return c.Base
+	}
+	kept := slices.DeleteFunc(slices.Clone(c.Base), func(try failure.Try) bool {
+		isDelayed := try.Outcome == failure.Undecided || slices.ContainsFunc(try.Symptoms, isDelay)
+		return try.IsSpoilt && isDelayed
+	})
+	if len(kept) == 0 {
+		return c.Base
+	}
+	return kept
+}
+
+func (c *comparison) judge() {
+	c.Next = Neither
+	if len(c.Base) == 0 {
+		c.Standing, c.Why = Unconfirmed, "the baseline has no result of this test"
+		if c.canTryBase {
+			c.Next = Base
+		}
+		return
+	}
+	c.base = c.comparableBase()
+	isFlaky := differFromEachOther(c.base)
+	newsOf := func(try *failure.Try) []failure.Symptom { return c.newsOf(try, isFlaky) }
+	c.Evidence = gather(c.Tries, newsOf)
+	for i := range c.Evidence {
+		c.Evidence[i].OnBase = c.onBase(&c.Evidence[i].Symptom)
+	}
+	open := c.accept(c.accepted)
+	switch {
+	case slices.ContainsFunc(open, func(e Evidence) bool { return c.isNewHarmToData(&e.Symptom) }):
+		c.confirmOnBase(sightingsToConfirm)
+	case len(open) > 0:
+		c.confirm(mostSeen(open, c.Tries, newsOf))
+	case len(c.Evidence) > 0:
+		c.Standing = Accepted
+	case isFlaky:
+		c.Standing, c.Why = SetAside, "the baseline differs from itself"
+	default:
+		c.judgeWithoutNews()
+	}
+}
+
+// confirm asks for tries of both builds in turn, until the news has repeated or has stayed away.
+// The baseline need not start for news that comes only once.
+func (c *comparison) confirm(news Evidence) {
+	misses := len(c.Tries) - news.Seen
+	switch {
+	case news.Seen >= sightingsToConfirm && !c.canTryBase && news.mayBeOfMachine():
+		c.Standing, c.Why = Unconfirmed, "the machine was busy in each try, and a stored baseline cannot be tried beside it"
+	case news.Seen >= sightingsToConfirm:
+		c.confirmOnBase(sightingsToConfirm + 1)
+	case misses >= missesToSetAside+news.Seen/2:
+		c.Standing = SetAside
+		c.Why = fmt.Sprintf("it differed from the baseline in only %d of %d tries", news.Seen, len(c.Tries))
+	case c.canTryBase && news.Seen > 1 && len(c.Base) <= news.Seen:
+		c.Standing, c.Next = Unconfirmed, Base
+	default:
+		c.Standing, c.Next = Unconfirmed, Tested
+	}
+}
+
+// confirmOnBase makes the test red once the baseline has had so many tries without the news.
+func (c *comparison) confirmOnBase(tries int) {
+	c.Standing = Worse
+	if c.canTryBase && len(c.Base) < tries {
+		c.Standing, c.Next = Unconfirmed, Base
+	}
+}
+
+func (c *comparison) judgeWithoutNews() {
+	was, is := c.base[0], c.Tries[len(c.Tries)-1]
+	switch {
+	case is.Outcome == failure.Unsupported:
+		c.Standing, c.Why = NotOffered, is.Why
+	case is.Outcome == failure.Passes && was.Outcome != failure.Passes:
+		c.Standing = Fixed
+	case !is.IsDecided() && !(is.IsChecked && was.IsChecked):
+		c.Standing, c.Why = Blind, is.Why
+	case !was.IsDecided() && !was.IsChecked:
+		c.Standing, c.Why = Blind, "on the baseline: "+was.Why
+	default:
+		c.Standing = Same
+	}
+}
+
+// newsOf lists what a try has shown, and the baseline has not. If the baseline differs from itself,
+// only what is much worse counts.
+func (c *comparison) newsOf(try *failure.Try, isFlaky bool) []failure.Symptom {
+	var news []failure.Symptom
+	for _, s := range try.Symptoms {
+		isChange := !isFlaky && c.hasReached(&s) && c.isChanged(&s)
+		if isChange || c.isNewHarmToData(&s) || c.doesMoreHarm(&s) {
+			news = append(news, s)
+		}
+	}
+	if !isFlaky && c.hasLostVerdict(try) {
+		news = append(news, noVerdict(try))
+	}
+	return news
+}
+
+func (c *comparison) hasLostVerdict(try *failure.Try) bool {
+	was := c.base[0]
+	if try.Outcome == failure.Unsupported {
+		return was.IsDecided()
+	}
+	return try.Outcome == failure.Undecided && was.Outcome == failure.Passes
+}
+
+// hasReached is false for a place that the baseline never got to. A build that fixes a bug, or adds
+// a feature, is not to blame for what lies behind.
+func (c *comparison) hasReached(s *failure.Symptom) bool {
+	return slices.ContainsFunc(c.base, func(try failure.Try) bool {
+		return (try.IsDecided() || try.IsChecked) && (try.EndedAt == 0 || s.Step <= try.EndedAt)
+	})
+}
+
+// isChanged reports whether the baseline has always done something else, or less harm, at a symptom's place.
+func (c *comparison) isChanged(s *failure.Symptom) bool {
+	var values []string
+	var worst failure.Rank
+	for _, try := range c.base {
+		value := "as Kafka"
+		if i := slices.IndexFunc(try.Symptoms, func(old failure.Symptom) bool { return old.Place == s.Place }); i >= 0 {
+			value, worst = "="+try.Symptoms[i].Value, max(worst, try.Symptoms[i].Rank)
+		}
+		values = append(values, value)
+	}
+	isSteady := len(slices.Compact(values)) == 1
+	return isSteady && (values[0] != "="+s.Value || s.Rank > worst)
+}
+
+func (c *comparison) isNewHarmToData(s *failure.Symptom) bool {
+	return s.HarmsData() && !slices.Contains(c.harmsInArea, s.Rank)
+}
+
+// doesMoreHarm reports whether a grave symptom is worse than all that the baseline has done in this
+// test, or loses much more.
+func (c *comparison) doesMoreHarm(s *failure.Symptom) bool {
+	var worst failure.Rank
+	var mostLost int64
+	for _, old := range symptomsOf(c.base) {
+		worst, mostLost = max(worst, old.Rank), max(mostLost, old.Damage.Losses)
+	}
+	losesMuchMore := mostLost > 0 && s.Damage.Losses >= muchMoreDamage*mostLost
+	return losesMuchMore || (s.Rank.IsGrave() && s.Rank > worst)
+}
+
+// onBase is the baseline's response, or failure, at the place of a symptom, or at least in its
+// step.
+func (c *comparison) onBase(s *failure.Symptom) string {
+	var atStep string
+	for _, old := range symptomsOf(c.base) {
+		words := cmp.Or(old.Facts.Received, old.Sentence)
+		if old.Place == s.Place {
+			return words
+		}
+		if s.Step > 0 && old.Step == s.Step && old.IsHarmful() {
+			atStep = words
+		}
+	}
+	return atStep
+}
+
+// differFromEachOther reports whether some tries of one build differ in their outcomes, or in the
+// places of their harmful symptoms.
+func differFromEachOther(tries []failure.Try) bool {
+	harmfulPlaces := func(try failure.Try) []string {
+		var places []string
+		for _, s := range try.Symptoms {
+			if s.IsHarmful() {
+				places = append(places, s.Place)
+			}
+		}
+		slices.Sort(places)
+		return slices.Compact(places)
+	}
+	first := harmfulPlaces(tries[0])
+	return slices.ContainsFunc(tries[1:], func(try failure.Try) bool {
+		return try.Outcome != tries[0].Outcome || !slices.Equal(harmfulPlaces(try), first)
+	})
+}
