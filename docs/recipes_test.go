@@ -104,9 +104,13 @@ func TestTheBaseFillsACacheThatOnlyPullRequestsRestore(t *testing.T) {
 }
 
 func TestAHuntThatCannotStartShowsNoEarlierVerdict(t *testing.T) {
-	for _, name := range []string{"nightly.yml", "pull-request.yml"} {
-		runScript(t, `mkdir -p results/hunt-mine; cd results/hunt-mine; touch summary.md campaign.jsonl; cd ../..
-			`+readWorkflow(t, name).step(t, "Remove the last verdict").Run+`
-			test ! -e results/hunt-mine/summary.md; test -e results/hunt-mine/campaign.jsonl`)
-	}
+	runScript(t, `mkdir -p results/hunt-mine; cd results/hunt-mine; touch summary.md campaign.jsonl; cd ../..
+		`+readWorkflow(t, "nightly.yml").step(t, "Remove the last verdict").Run+`
+		test ! -e results/hunt-mine/summary.md; test -e results/hunt-mine/campaign.jsonl`)
+}
+
+func TestOldFailuresOfTheBasePassItsJobButAFailureOfSoakDoesNot(t *testing.T) {
+	record := readWorkflow(t, "pull-request.yml").step(t, "Record what the base does").Run
+	runScript(t, `record() { soak() { return "$code"; }; code=$1; `+record+`; }
+		record 0; record 1; record 3; if record 2 || record 4; then exit 1; fi`)
 }

@@ -1,12 +1,13 @@
 # Fails a pull request only for what its base does not have. Put it into your server's repository, as
 # .github/workflows/soak-pull-request.yml. Write soak.yaml, a profile whose variable binary names the
 # program that make builds. Name your copy of Soak in SOAK_REPOSITORY below. It must be public, because
-# a pull request from a fork gets no secrets and no variables.
+# a pull request from a fork gets no secrets and no variables. The cache serves only if the same source
+# gives the same program, wherever it is built: in Go, use -trimpath and -buildvcs=false.
 name: soak-pull-request
 on:
   pull_request:
   push:
-    branches: [main] # your base. Pull requests share only its cache, which settles the old failures
+    branches: [main] # your base. Its gate fills the cache, which pull requests only read
 permissions:
   contents: read
 env:
@@ -14,7 +15,7 @@ env:
   SERVER: bin/server
 
 jobs:
-  hunt:
+  gate:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
@@ -37,30 +38,32 @@ jobs:
           echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
       - name: Build both servers
         run: make && make -C .base
-      - name: Fetch what earlier hunts have settled
+      - name: Fetch the results of the base
         uses: actions/cache/restore@v4
         with:
-          path: results
-          key: pr-soak-${{ github.run_id }}-${{ github.run_attempt }}
+          path: results/suite-cache
+          key: pr-soak-${{ github.sha }}
           restore-keys: pr-soak- # the nightly workflow restores any key that begins with soak-
-      - name: Remove the last verdict # a hunt that is killed while it starts writes none
-        run: rm -f results/hunt-*/summary.md results/hunt-*/junit.xml
-      - name: Hunt, unless the server is unchanged
+      - name: Compare the two builds, unless the server is unchanged
+        if: github.event_name == 'pull_request'
         run: |
           if cmp -s "$SERVER" ".base/$SERVER"; then exit 0; fi
-          exec soak hunt --profile ./soak.yaml --driver process --set binary="./$SERVER" --baseline binary="./.base/$SERVER" --time 20m -q
-      - name: Show what is new
-        if: failure()
-        run: cat results/hunt-*/summary.md >> "$GITHUB_STEP_SUMMARY"
-      - name: Keep the tries
-        if: always()
+          exec soak gate --profile ./soak.yaml --driver process --set binary="./$SERVER" --baseline binary="./.base/$SERVER"
+      - name: Record what the base does # its old failures, and tests without a verdict, are expected
+        if: github.event_name == 'push'
+        run: soak gate --profile ./soak.yaml --driver process --set binary="./$SERVER" || [[ $? == [13] ]]
+      - name: Keep the results of the base
+        if: github.event_name == 'push'
         uses: actions/cache/save@v4
         with:
-          path: results
-          key: pr-soak-${{ github.run_id }}-${{ github.run_attempt }}
+          path: results/suite-cache
+          key: pr-soak-${{ github.sha }}
+      - name: Show the verdict
+        if: always() && hashFiles('results/gates/*/summary.md') != ''
+        run: cat results/gates/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
-          name: soak-hunt
+          name: soak-gate
           path: results
           retention-days: 7
