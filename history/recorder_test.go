@@ -17,6 +17,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"pgregory.net/rapid"
 
+	"soak/history/failure"
 	"soak/internal/testkit/longtest"
 )
 
@@ -142,6 +143,9 @@ func roundTrip[T any](t *testing.T) {
 	// rapid cannot draw an interface. payload_test.go covers tagged payloads.
 	untagged := rapid.MakeConfig{Types: map[reflect.Type]*rapid.Generator[any]{
 		reflect.TypeFor[*Tagged](): rapid.Just[*Tagged](nil).AsAny(),
+		// A rank is stored by its name, and a finding may hold another one without end.
+		reflect.TypeFor[failure.Rank]():     rapid.SampledFrom([]failure.Rank{0, failure.Harmless, failure.Hang, failure.Loss}).AsAny(),
+		reflect.TypeFor[*failure.Finding](): rapid.Just[*failure.Finding](nil).AsAny(),
 	}}
 	rapid.Check(t, func(t *rapid.T) {
 		want := rapid.MakeCustom[T](untagged).Draw(t, "value")

@@ -77,8 +77,8 @@ func harmfulSymptoms(try *failure.Try) []failure.Symptom {
 	return slices.DeleteFunc(slices.Clone(try.Symptoms), func(s failure.Symptom) bool { return !s.IsHarmful() })
 }
 
-// mostSeen is the open evidence that most tries have shown. Harm counts wherever it has struck, as a
-// race may fail each try at another step.
+// mostSeen is the open evidence that most tries have shown. Harm counts wherever it has struck, as
+// a race may fail each try at another step.
 func mostSeen(open []Evidence, tries []failure.Try, chosen func(*failure.Try) []failure.Symptom) Evidence {
 	isOpenHarm := func(s failure.Symptom) bool {
 		return s.IsHarmful() && slices.ContainsFunc(open, func(e Evidence) bool { return e.Place == s.Place })

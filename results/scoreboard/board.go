@@ -32,8 +32,8 @@ type Board struct {
 	Verdict listing.Verdict `json:"verdict"`
 	Tests   []*Test         `json:"tests"`
 
-	// OtherBase are the baseline's known tries of any test. They say which harm it has done in an area,
-	// also if only some of the area's tests run now.
+	// OtherBase are the baseline's known tries of any test. They say which harm it has done in an
+	// area, also if only some of the area's tests run now.
 	OtherBase []failure.Try `json:"-"`
 }
 

@@ -151,7 +151,8 @@ func (c *comparison) hasReached(s *failure.Symptom) bool {
 	})
 }
 
-// isChanged reports whether the baseline has always done something else, or less harm, at a symptom's place.
+// isChanged reports whether the baseline has always done something else, or less harm, at a
+// symptom's place.
 func (c *comparison) isChanged(s *failure.Symptom) bool {
 	var values []string
 	var worst failure.Rank
