@@ -169,7 +169,7 @@ var defectTable = []defectRow{
 	// The search has nodes of its own, so its findings neither cause nor follow from others.
 	{"", "crash", HarmCrash, nowhere, nowhere, eachSymptom},
 	{"", "forgotten", HarmWrongData, nowhere, nowhere, eachSymptom},
-	{"", "unguarded wrong-value unanswered refused wrong-error", HarmProtocol, nowhere, nowhere, eachSymptom},
+	{"", "unguarded wrong-value unanswered refused wrong-error probe", HarmProtocol, nowhere, nowhere, eachSymptom},
 
 	{"", "record-lost", HarmLoss, nowhere, nowhere, anySymptom},
 	{"", "record-repeated record-reordered count-low count-high", HarmWrongData, nowhere, nowhere, anySymptom},

@@ -158,6 +158,7 @@ var defectTitles = map[string]string{
 	"unanswered":  "{request} gets no response",
 	"refused":     "{request} refuses a valid request",
 	"wrong-error": "{request} returns a wrong error code",
+	"probe":       "{request} fails a check of the probe",
 
 	"record-lost":      "The application loses records",
 	"record-repeated":  "The application writes records twice",

@@ -49,6 +49,8 @@ type Search struct {
 	Tallies  []SearchTally   `json:"tallies,omitempty"`
 	// Tries has one for each test of the suite that the scenario names.
 	Tries []failure.Try `json:"tries,omitempty"`
+	// Probe is nil unless these tests are checks of the probe. It has each version that was judged.
+	Probe *failure.Observation `json:"probe,omitempty"`
 
 	// Extremes is nil unless the search has tried extreme settings instead of sequences. It then had
 	// no second server, and the steps of its findings are settings.

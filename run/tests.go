@@ -10,7 +10,6 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/input/secret"
-	"soak/internal/kafka/clientharm"
 	"soak/internal/node/machine"
 	"soak/protocol/probe"
 	"soak/protocol/search"
@@ -64,27 +63,24 @@ func (r *Run) probe(ctx context.Context, logf func(string, ...any)) error {
 		return fmt.Errorf("starting its nodes: %w", err)
 	}
 	r.began.Store(true)
-	d.Tries = report.Tries(tests)
+	d.Tries, d.Probe = report.Tries(tests), new(report.Observe())
 	d.Sequences = len(d.Tries)
 	for i := range d.Tries {
 		d.Tries[i].IsSpoilt = machine.IsBusy()
 	}
 	for _, x := range report.WorstFirst() {
 		if slices.ContainsFunc(tests, func(test string) bool { return strings.HasSuffix(test, "/"+x.Name) }) {
-			d.Findings = append(d.Findings, findingOfCheck(report, x))
+			d.Findings = append(d.Findings, findingOfCheck(x))
 		}
 	}
 	return secret.Error(err, r.hideKnown)
 }
 
-// findingOfCheck lets the checker of sequences report a wrong result.
-func findingOfCheck(report *probe.Report, x probe.Result) history.SearchFinding {
-	kind := search.WrongValue
-	if x.Harm == clientharm.Crash {
-		kind = search.Crash
-	}
+// findingOfCheck lets the checker of sequences report a wrong result, under the name that `soak
+// probe` gives it.
+func findingOfCheck(x probe.Result) history.SearchFinding {
 	return history.SearchFinding{
-		Harm: string(kind), Request: x.API, Versions: x.Versions, Signature: report.FindingOf(x).ID, Seen: 1,
+		Harm: "probe", Request: x.API, Versions: x.Versions, Signature: x.Name, Seen: 1,
 		Sentence: x.Check + ": " + x.Why, Impact: string(x.Harm), Consequence: x.Consequence, Facts: x.Facts,
 		Sent: []string{x.Request}, Got: x.Response, Wanted: x.Kafka,
 	}

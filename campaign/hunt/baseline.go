@@ -18,7 +18,6 @@ import (
 	"soak/internal/text/exitcode"
 	"soak/internal/text/hinted"
 	"soak/results/listing"
-	"soak/results/track"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -39,9 +38,14 @@ type baselineInfo struct {
 	release history.Server
 	// hasSameFiles says that only its settings differ.
 	hasSameFiles bool
-	// bugs and laterBugs are those of track.Baseline, if a shard has worked them out.
-	bugs, laterBugs []string
+	unsafe       []history.UnsafeSetting
+	// listed are its known bugs, if a shard has worked them out.
+	listed baselineBugs
 }
+
+// baselineBugs are the known bugs of Kafka that the baseline's release has, and those that came
+// only with a later release.
+type baselineBugs struct{ has, cameLater []string }
 
 func (s *Server) baselineInfo() *baselineInfo {
 	b := s.baseline
@@ -51,13 +55,14 @@ func (s *Server) baselineInfo() *baselineInfo {
 	return &baselineInfo{
 		identity: b.identity, name: builds.Name(s.request.Profile, s.request.Baseline), hasSameFiles: b.digests.Release == s.digests.Release,
 		release: history.Server{Software: b.profile.Software, Version: b.request.Release, MetadataLog: b.profile.MetadataLog},
+		unsafe:  b.unsafe,
 	}
 }
 
 // knownOfBaseline says which known bugs the baseline's release has, and which came later. If its
 // version was not given, it comes from the first run that reports one, on the baseline or on a
 // build with the same files.
-func (p *Plan) knownOfBaseline() (known track.Baseline) {
+func (p *Plan) knownOfBaseline() (known baselineBugs) {
 	if p.baseline == nil {
 		return known
 	}
@@ -67,8 +72,8 @@ func (p *Plan) knownOfBaseline() (known track.Baseline) {
 			release.Version = cmp.Or(release.Version, run.Outcome.Version)
 		}
 	}
-	known.Bugs = slices.Concat(p.baseline.bugs, idsOf(kafkabugs.Of(&release)))
-	known.LaterBugs = slices.Concat(p.baseline.laterBugs, idsOf(kafkabugs.After(&release)))
+	known.has = slices.Concat(p.baseline.listed.has, idsOf(kafkabugs.Of(&release)))
+	known.cameLater = slices.Concat(p.baseline.listed.cameLater, idsOf(kafkabugs.After(&release)))
 	return known
 }
 
@@ -160,10 +165,6 @@ func (s *Server) doAsBaseline(ctx context.Context, runs child.Runner, t Task) Ou
 		return without(listing.HarnessFailed, err)
 	}
 	o := s.do(ctx, runs, t, dir)
-	if o.Trouble != nil {
-		o.Trouble.Code = exitcode.Usage
-		o.Trouble.Msg = "--baseline: " + o.Trouble.Msg
-	}
 	if folder := filepath.Join(runs.Out, o.Folder); o.Verdict == listing.HarnessFailed {
 		o.Verdict, o.Why = listing.Inconclusive, run.OneLine(fmt.Errorf("%s; see %s", o.Why, folder))
 	} else if o.Folder != "" {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/campaign/clusters"
+	"soak/campaign/suite"
 	"soak/internal/kafka/clientlib"
 	"soak/results/huntreport"
 	"soak/results/listing"
@@ -55,31 +56,22 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	return t, true, nil
 }
 
-// choose takes the probe, the quick comparisons and repeats, and a quick search first, as somebody
-// may wait for them. Then come the other comparisons and repeats, the stalled runs, and the part
-// that is most behind. Comparisons may have to wait for a part's first run. It changes nothing.
+// choose takes the probe, the suite, the quick comparisons and repeats, and a quick search first, as
+// somebody may wait for them. Then come the other comparisons and repeats, the stalled runs, and
+// the part that is most behind. It changes nothing.
 func (p *Plan) choose() *Task {
 	if probe := p.part(probePart); probe.today.begun == 0 && !p.isResting(probe) {
-		return &Task{Part: probePart, Seed: 1}
+		t := &Task{Part: probePart, Seed: 1}
+		if p.baseline != nil {
+			t.Group = suite.Groups()[0]
+		}
+		return t
 	}
-	if t := p.nextBeforeComparisons(); t != nil {
+	if t := p.nextOfSuite(); t != nil {
 		return t
 	}
 	comparison, repeat, ofParts := p.nextComparison(p.timeLeft()), p.nextRepeat(), p.nextOfParts()
-	alone := p.nextAlone()
-	if alone != nil && comparison != nil && p.hardlyDelays(alone, comparison) {
-		return alone
-	}
-	if comparison != nil && ofParts != nil && p.comparisonsWaitFor(comparison, ofParts) {
-		if !comparison.yieldsToStall() {
-			alone = nil // a stall matters less than a suspect, and takes the whole machine
-		}
-		comparison = nil
-	}
-	if alone != nil && ofParts != nil && p.stallsWaitFor(alone, ofParts) {
-		alone = nil
-	}
-	if alone != nil && comparison != nil && comparison.yieldsToStall() {
+	if ofParts != nil && p.comparisonsWaitFor(ofParts) {
 		comparison = nil
 	}
 	for _, t := range []*Task{comparison, repeat} {
@@ -91,7 +83,7 @@ func (p *Plan) choose() *Task {
 		return &Task{Part: searchPart, Seed: p.nextSeed(search), Length: quickSearch, Quick: true}
 	}
 	// A comparison that may not end in time can still show its failure early.
-	return cmp.Or(comparison, repeat, alone, ofParts, p.nextComparison(p.Time))
+	return cmp.Or(comparison, repeat, p.nextAlone(), ofParts, p.nextComparison(p.Time))
 }
 
 // hasRoomFor keeps other runs away from one that must be alone. Pods do not share this machine.
@@ -99,7 +91,7 @@ func (p *Plan) hasRoomFor(t *Task) bool {
 	if p.width > 0 || len(p.underWay) == 0 {
 		return true
 	}
-	return !t.Alone && !p.underWay[0].Alone
+	return !t.needsMachine() && !p.underWay[0].needsMachine()
 }
 
 // nextOfParts gives each part one run, and from then on time by its weight.
@@ -136,20 +128,15 @@ func (p *Plan) turns(part *progress) int {
 	return part.today.begun
 }
 
-// firstBesideBaseline begins with the parts whose failures take longest to compare.
-var firstBesideBaseline = []Part{upgradePart, clientsPart, randomPart, familiesPart, oldAgePart}
-
 // byFirstTurn orders parts without a run in this hunt. After those that a verdict needs come those
-// that have waited longest, so that short hunts take turns.
+// that have waited longest, so that short hunts take turns. Only a new release has an upgrade to
+// get wrong, so that comes early beside a baseline.
 func (p *Plan) byFirstTurn(a, b *progress) int {
-	byNeed := byPlaceIn([]Part{defaultPart, shortPart, searchPart, reducedPart}, a, b)
-	order := cmp.Or(byNeed, a.lastRun.Compare(b.lastRun))
-	if p.baseline == nil {
-		return order
+	needed := []Part{defaultPart, shortPart, searchPart, reducedPart}
+	if p.baseline != nil {
+		needed = append(needed, upgradePart)
 	}
-	// The families' second seed would take the time of another part's only run.
-	isSecondSeed := func(part *progress) int { return btoi(part.name == familiesPart && part.today.begun > 0) }
-	return cmp.Or(isSecondSeed(a)-isSecondSeed(b), order, byPlaceIn(firstBesideBaseline, a, b))
+	return cmp.Or(byPlaceIn(needed, a, b), a.lastRun.Compare(b.lastRun))
 }
 
 // byPlaceIn orders two parts as a list has them, and puts those last that it lacks.
@@ -179,7 +166,7 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 		return nil, why
 	}
 	hadItsOneRun := part.share == 0 && part.today.begun > 0
-	if part.name == repeatPart || part.name == comparePart || hadItsOneRun {
+	if part.name == repeatPart || part.name == comparePart || part.name == suitePart || hadItsOneRun {
 		return nil, ""
 	}
 	t = &Task{Part: part.name, Seed: p.nextSeed(part), Avoid: part.today.avoids, needs: part.needs()}
@@ -257,7 +244,7 @@ func (p *Plan) searchLength(search *progress) time.Duration {
 func (p *Plan) timeToConfirm() time.Duration {
 	const least, most = time.Minute, 5 * time.Minute
 	spare := min(p.timeLeft()/8, most).Truncate(time.Second)
-	if p.baseline == nil || p.hasRegression() || spare < least {
+	if p.baseline == nil || spare < least {
 		return 0
 	}
 	return spare

@@ -75,8 +75,8 @@ func miss(o *Outcome) {
 }
 
 func TestOnlyWhatTheBaselineLacksFailsAHunt(t *testing.T) {
-	otherVersion, worse, newVersion := wrongFetch, wrongError, wrongFetch
-	otherVersion.Versions, newVersion.Versions = []int16{4, 5}, []int16{4, 6}
+	otherVersion, worse := wrongFetch, wrongError
+	otherVersion.Versions = []int16{4, 5}
 	worse.Rank = failure.WrongData
 	old := bugsByPart{probePart: {wrongFetch}, searchPart: {wrongError}, defaultPart: {lossAfter("kill")}}
 	for name, c := range map[string]struct {
@@ -94,10 +94,7 @@ func TestOnlyWhatTheBaselineLacksFailsAHunt(t *testing.T) {
 			"violated: probe:fetch old, records-lost after kill old, records-lost after pause new, wrong-error:Produce old",
 		},
 		"a version that worked": {
-			probePart, []failure.Finding{otherVersion}, "violated: probe:fetch new, probe:fetch old, records-lost after kill old, wrong-error:Produce old",
-		},
-		"an old bug in a new version": {
-			probePart, []failure.Finding{newVersion}, "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old",
+			probePart, []failure.Finding{otherVersion}, "violated: probe:fetch new, records-lost after kill old, wrong-error:Produce old",
 		},
 		"more harm": {
 			searchPart, []failure.Finding{worse}, "violated: probe:fetch old, records-lost after kill old, wrong-error:Produce new",
@@ -129,59 +126,13 @@ func TestOldFailuresStayInViewAndCostNoFurtherTime(t *testing.T) {
 	}
 	s.build = "second"
 	s.wantComparisons(s.hunt(time.Hour), "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old")
-	if n := s.tasksOf(comparePart, repeatPart); n != 1 {
-		t.Errorf("the next build had %d comparisons and repeats, want only the probe of the baseline", n)
+	if n := s.tasksOf(comparePart, repeatPart); n != 0 {
+		t.Errorf("the next build had %d comparisons and repeats", n)
 	}
 	s.baseline = nil
 	if r := s.hunt(time.Hour); r.Verdict != listing.Violated || r.Failures[0].Comparison != "" {
 		t.Errorf("without a baseline: %s", statuses(r))
 	}
-}
-
-func TestANewFailureIsComparedUnderOneOfItsNames(t *testing.T) {
-	thrown := func(name, place string, rank failure.Rank) failure.Finding {
-		return failure.Finding{Name: named(name), Checker: checkers.Sequences, Rank: rank, Facts: failure.Facts{Place: place}}
-	}
-	first := thrown("a", "Config.clamp", failure.FailingRequest)
-	for name, c := range map[string]struct {
-		later failure.Finding
-		want  string
-	}{
-		"the same exception": {thrown("b", "Config.clamp", failure.FailingRequest), "violated: a new, b undecided"},
-		"another place":      {thrown("b", "Config.parse", failure.FailingRequest), "violated: a new, b new"},
-		"more harm":          {thrown("b", "Config.clamp", failure.Crash), "violated: a new, b new"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := withBaseline(t, bugsByPart{searchPart: {first}}, nil)
-			s.hunt(time.Hour)
-			s.bugs[searchPart] = []failure.Finding{first, c.later}
-			s.wantComparisons(s.hunt(time.Hour), c.want)
-		})
-	}
-}
-
-func TestANewKnownBugIsComparedUnderOneOfItsNames(t *testing.T) {
-	first := failure.Finding{Name: failure.Name{ID: "a", KnownBug: "KAFKA-20734"}, Checker: checkers.Sequences}
-	second, unnamed := first, first
-	second.ID, unnamed.ID, unnamed.KnownBug = "b", "c", ""
-	s := withBaseline(t, bugsByPart{searchPart: {first, second, unnamed}}, nil)
-	s.wantComparisons(s.hunt(time.Hour), "violated: a new, b undecided, c new")
-}
-
-func TestANameThatIsFixedSparesNoOtherItsComparison(t *testing.T) {
-	first := failure.Finding{Name: named("a"), Checker: checkers.Sequences, Facts: failure.Facts{Place: "Config.clamp"}}
-	second := first
-	second.ID = "b"
-	s := withBaseline(t, bugsByPart{searchPart: {first, second}}, nil)
-	s.wantComparisons(s.hunt(time.Hour), "violated: a new, b undecided")
-	s.build, s.bugs = "second", bugsByPart{searchPart: {second}}
-	s.wantComparisons(s.hunt(time.Hour), "violated: b new")
-}
-
-func TestAShortHuntDecidesAnOldFailureUnderFaults(t *testing.T) {
-	old := bugsByPart{defaultPart: {lossAfter("kill")}}
-	s := withBaseline(t, old, old)
-	s.wantComparisons(s.hunt(5*time.Minute), "holds: records-lost after kill old")
 }
 
 func TestCleanRunsOnTheBaselineDoNotMakeARegressionGone(t *testing.T) {
@@ -196,7 +147,7 @@ func TestCleanRunsOnTheBaselineDoNotMakeARegressionGone(t *testing.T) {
 	s.want(s.hunt(time.Hour), "inconclusive: records-lost unsure")
 }
 
-func TestTriesAddUpAndASightingMakesANewFailureOld(t *testing.T) {
+func TestTheTriesOfShortHuntsAddUp(t *testing.T) {
 	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
 	s.change = func(task *Task, o *Outcome) {
 		if task.Excerpt { // so that each try takes minutes
@@ -205,19 +156,17 @@ func TestTriesAddUpAndASightingMakesANewFailureOld(t *testing.T) {
 	}
 	s.wantComparisons(s.hunt(10*time.Minute), "inconclusive: records-lost after kill undecided")
 	var r *huntreport.Result
-	for range 3 {
+	for range 6 {
 		if r = s.hunt(10 * time.Minute); r.Verdict == listing.Violated {
 			break
 		}
 	}
 	s.wantComparisons(r, "violated: records-lost after kill new")
-	s.baselineBugs = s.bugs
-	s.wantComparisons(s.hunt(10*time.Minute), "holds: records-lost after kill old")
 }
 
-func TestWhatDoesNotRepeatIsRareOnlyIfItHarmsNoData(t *testing.T) {
+func TestWhatDoesNotRepeatIsSetAsideOnlyIfItHarmsNoData(t *testing.T) {
 	for want, f := range map[string]failure.Finding{
-		"holds: wrong-error:Produce rare": wrongError, "inconclusive: wrong-value:ListOffsets undecided": wrongOffset,
+		"holds: wrong-error:Produce set-aside": wrongError, "violated: wrong-value:ListOffsets new": wrongOffset,
 	} {
 		s := withBaseline(t, bugsByPart{searchPart: {f}}, nil)
 		s.change = func(task *Task, o *Outcome) {
@@ -244,7 +193,6 @@ func TestABaselineWithoutAVerdictDecidesNothing(t *testing.T) {
 }
 
 func TestAFailureInANewFeatureIsNoRegression(t *testing.T) {
-	newCheck := failure.Finding{Name: named("probe:share-fetch"), Rank: failure.Hang, Versions: []int16{1}}
 	s := withBaseline(t, bugsByPart{searchPart: {wrongError}, probePart: {newCheck}}, nil)
 	s.change = func(task *Task, o *Outcome) {
 		if task.OnBaseline {
@@ -332,71 +280,9 @@ func TestTheBaselineGetsNoneOfTheUsersUnsafeValues(t *testing.T) {
 	}
 }
 
-func TestAHuntKeepsTimeForFailuresThatNeedSeveralTries(t *testing.T) {
-	s := withBaseline(t, nil, nil)
-	tries := map[failure.Cause]int{}
-	s.change = func(task *Task, o *Outcome) { // each run under faults finds a further old loss
-		found := lossAfter(fmt.Sprint("fault-", len(tries)))
-		switch {
-		case task.Repeat != nil:
-			found = lossAfter(string(task.Repeat.Cause))
-			if tries[found.Cause] += btoi(task.OnBaseline); !task.OnBaseline || tries[found.Cause] < track.RareAfter {
-				return
-			}
-		case task.Part != defaultPart && (task.Part != randomPart || task.surveys()):
-			return
-		default:
-			tries[found.Cause], o.Folder = 0, s.newFolder()
-		}
-		found.Folder = o.Folder
-		o.Findings, o.Verdict, o.Clean = []failure.Finding{found}, listing.Violated, false
-	}
-	for _, length := range []time.Duration{60 * time.Minute, 70 * time.Minute, 80 * time.Minute} {
-		if r := s.hunt(length); r.Verdict != listing.Holds {
-			t.Errorf("after %v: %s", length, r.Sentence)
-		}
-	}
-}
-
 func TestOneRepeatCountsForAllFailuresOfItsRun(t *testing.T) {
 	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill"), lossAfter("pause"), lossAfter("partition")}}, nil)
 	s.wantComparisons(s.hunt(30*time.Minute), "violated: records-lost after kill new, records-lost after partition new, records-lost after pause new")
-}
-
-func TestABaselineWithFlakyFailuresUnderFaultsNeedsMoreCleanRuns(t *testing.T) {
-	old := []failure.Finding{lossAfter("pause"), lossAfter("partition"), lossAfter("power-loss")}
-	runsUntilNew := func(oldIn func(try int) bool) int {
-		s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
-		tries := 0
-		s.change = func(task *Task, o *Outcome) {
-			o.Judged.Decided = []string{ofFaults.Checker}
-			if task.OnBaseline && task.Repeat != nil {
-				if tries++; oldIn(tries) {
-					o.Findings = slices.Clone(old)
-				}
-			}
-		}
-		s.hunt(2 * time.Hour)
-		return s.comparisonsUntilViolated
-	}
-	clean := runsUntilNew(func(int) bool { return false })
-	constant := runsUntilNew(func(int) bool { return true })
-	flaky := runsUntilNew(func(try int) bool { return try%2 == 1 })
-	// Only its second whole run shows that the baseline's failures are constant.
-	if flaky <= constant || constant != clean+1 {
-		t.Errorf("it is new after %d runs with a clean baseline, %d with constant failures, and %d with flaky ones", clean, constant, flaky)
-	}
-}
-
-func TestAShortHuntProvesAQuickRegressionBeforeTheBaselinesDefaultRun(t *testing.T) {
-	s := withBaseline(t, bugsByPart{probePart: {wrongFetch}}, nil)
-	s.wantComparisons(s.hunt(5*time.Minute), "violated: probe:fetch new")
-	isDefaultOnBaseline := func(task *Task) bool { return task.Like == defaultPart }
-	if at := slices.IndexFunc(s.tasks, isDefaultOnBaseline); at >= 0 {
-		if slices.ContainsFunc(s.tasks[at:], func(task *Task) bool { return task.Like == probePart }) {
-			t.Error("a probe had to wait for the baseline's default run")
-		}
-	}
 }
 
 func TestARepeatAloneLeavesTimeToCompareWhatItFinds(t *testing.T) {
@@ -413,21 +299,5 @@ func TestARepeatAloneLeavesTimeToCompareWhatItFinds(t *testing.T) {
 				t.Fatalf("a repeat alone leaves %v of %v", left, length)
 			}
 		}
-	}
-}
-
-func TestTheBaselineGoesOnWhileFailingStepsAwaitTheirDeadline(t *testing.T) {
-	for here, wantsTry := range map[track.Evidence]bool{{Shown: 1}: true, {Clean: 1}: false} {
-		s := withBaseline(t, bugsByPart{searchPart: {wrongError}}, nil)
-		s.killAfter = 3
-		s.hunt(time.Hour)
-		p := must[*Plan](t)(s.open(time.Hour))
-		f := p.failures()[0]
-		p.underWay = []*Task{p.taskOfTry(f, false)}
-		f.trial.Here, f.trial.Baseline = here, track.Evidence{Clean: 3}
-		if try := p.tryOf(f); (try != nil) != wantsTry {
-			t.Errorf("after the repeats %+v, the next try is %+v", here, try)
-		}
-		s.close(p, nil)
 	}
 }

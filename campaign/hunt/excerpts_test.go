@@ -2,15 +2,18 @@ package hunt
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
-	"soak/results/listing"
+	"soak/results/scoreboard"
 	"soak/results/track"
 )
+
+var hangUnderFaults = failure.Finding{Name: named("no-recovery"), Checker: ofFaults.Checker, Rank: failure.Hang}
 
 // countWholeRepeats counts the comparisons that took as long as a default run.
 func (s *fakeServer) countWholeRepeats() (count int) {
@@ -21,8 +24,8 @@ func (s *fakeServer) countWholeRepeats() (count int) {
 }
 
 func TestAFailureUnderFaultsIsComparedInAnExcerpt(t *testing.T) {
-	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
-	s.wantComparisons(s.hunt(20*time.Minute), "violated: records-lost after kill new")
+	s := withBaseline(t, bugsByPart{defaultPart: {hangUnderFaults}}, nil)
+	s.wantComparisons(s.hunt(time.Hour), "violated: no-recovery new")
 	if n := s.countWholeRepeats(); n != 1 {
 		t.Errorf("the whole run was repeated %d times, want once, on the baseline", n)
 	}
@@ -36,33 +39,21 @@ func TestCleanExcerptsExcuseNothing(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+			s := withBaseline(t, bugsByPart{defaultPart: {hangUnderFaults}}, nil)
 			s.change = func(task *Task, o *Outcome) {
 				if isMissed(s, task) {
 					miss(o)
 				}
 			}
-			s.wantComparisons(s.hunt(time.Hour), "violated: records-lost after kill new")
-			if n := s.countWholeRepeats(); n <= track.RareAfter {
+			s.wantComparisons(s.hunt(time.Hour), "violated: no-recovery new")
+			if n := s.countWholeRepeats(); n <= scoreboard.SightingsToConfirm {
 				t.Errorf("the whole run was repeated only %d times", n)
 			}
 		})
 	}
 }
 
-func TestALossBeforeAnyFaultNeedsNoWholeRepeat(t *testing.T) {
-	early := lossAfter("unknown")
-	early.Signatures = []failure.Signature{{Checker: early.Checker, Kind: "lost-tail", Place: "steady"}}
-	s := withBaseline(t, bugsByPart{defaultPart: {early}}, nil)
-	s.wantComparisons(s.hunt(20*time.Minute), "violated: records-lost for an unknown reason new")
-	if n := s.countWholeRepeats(); n != 0 {
-		t.Errorf("the whole run was repeated %d times", n)
-	}
-}
-
 func TestAnExcerptNeedsOnlySomeOfEachWorkload(t *testing.T) {
-	early := lossAfter("unknown")
-	early.Signatures = []failure.Signature{{Checker: early.Checker, Kind: "lost-tail", Place: "steady"}}
 	for name, c := range map[string]struct {
 		measure string
 		count   int64
@@ -73,27 +64,16 @@ func TestAnExcerptNeedsOnlySomeOfEachWorkload(t *testing.T) {
 		"one transaction":  {"transaction operations", 1, false},
 		"few records":      {checkers.RowAcked, 15, false},
 	} {
-		s := withBaseline(t, bugsByPart{defaultPart: {early}}, nil)
+		s := withBaseline(t, bugsByPart{defaultPart: {hangUnderFaults}}, nil)
 		s.change = func(task *Task, o *Outcome) { // each run needs its own map, as the hunt deletes from it
-			besideOldBugs(map[string]int64{c.measure: c.count})(task, o)
+			if strings.HasPrefix(task.schedule(), excerptPrefix) {
+				besideOldBugs(map[string]int64{c.measure: c.count})(task, o)
+			}
 			o.minimums = map[string]int64{c.measure: 100}
 		}
-		if row := s.hunt(20 * time.Minute).Failures[0]; (row.Comparison == track.Regression) != c.isNew {
+		if row := s.hunt(time.Hour).Failures[0]; (row.Comparison == track.Regression) != c.isNew {
 			t.Errorf("with %s on the baseline, it is %s: %s", name, row.Comparison, row.Evidence)
 		}
-	}
-}
-
-func TestAQuickBaselineGetsMoreTriesThanABuildThatStops(t *testing.T) {
-	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
-	s.change = func(task *Task, o *Outcome) {
-		if task.Repeat != nil && task.OnBaseline {
-			o.Took = excerptTakes / 4
-		}
-	}
-	row := s.hunt(time.Hour).Failures[0]
-	if row.Comparison != track.Regression || row.OnBaseline.Of < 2*(row.Here.Of-2) {
-		t.Errorf("it is %s: %s", row.Comparison, row.Evidence)
 	}
 }
 
@@ -102,41 +82,5 @@ func TestTheRestartOfAStoppedClusterIsNoFaultOfItsSchedule(t *testing.T) {
 	stopped := &history.Run{Stopped: &history.StoppedServing{Restart: 2}}
 	if got := confirmedKinds(stopped, faults); !slices.Equal(got, []string{"pause"}) {
 		t.Errorf("its faults are %v", got)
-	}
-}
-
-func TestACheckIsComparedAloneOnlyIfItFailsAlone(t *testing.T) {
-	for failsAlone, mostWholeProbes := range map[bool]int{true: 1, false: 2 * mostTries} {
-		s := withBaseline(t, bugsByPart{probePart: {wrongFetch}}, nil)
-		wholeProbes, aloneOnBaseline := 0, 0
-		s.change = func(task *Task, o *Outcome) {
-			wholeProbes += btoi(task.Like == probePart && task.Checks == nil)
-			aloneOnBaseline += btoi(task.Checks != nil && task.OnBaseline)
-			if task.Checks != nil && !failsAlone {
-				miss(o)
-			}
-		}
-		r := s.hunt(10 * time.Minute)
-		s.wantComparisons(r, "violated: probe:fetch new")
-		here := r.Failures[0].Here
-		if wholeProbes > mostWholeProbes || (aloneOnBaseline > 0) != failsAlone || here.Shown != here.Of {
-			t.Errorf("fails alone: %t; %d whole probes, %d others on the baseline, and here %+v", failsAlone, wholeProbes, aloneOnBaseline, here)
-		}
-	}
-}
-
-func TestACheckThatCouldNotBeMadeAloneIsTriedAloneAgain(t *testing.T) {
-	s := withBaseline(t, bugsByPart{probePart: {wrongFetch}}, nil)
-	wholeProbes, wasHindered := 0, false
-	s.change = func(task *Task, o *Outcome) {
-		wholeProbes += btoi(task.Like == probePart && task.Checks == nil)
-		if task.Checks != nil && !wasHindered {
-			wasHindered, o.Findings, o.Verdict = true, nil, listing.Inconclusive
-			o.Judged = failure.Scope{Skipped: task.Checks}
-		}
-	}
-	s.wantComparisons(s.hunt(10*time.Minute), "violated: probe:fetch new")
-	if wholeProbes != 1 {
-		t.Errorf("it had %d whole probes, want only the baseline's first", wholeProbes)
 	}
 }

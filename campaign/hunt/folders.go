@@ -110,13 +110,16 @@ func (p *Plan) examplesBySettings(f *trackedFailure) map[string][]string {
 }
 
 // removeRuns removes these run folders and the spare examples. It keeps any that is still the
-// example of a failure, of a stall, or of a part's run without a verdict.
+// example of a failure, a stall, a row of the suite, or a part's run without a verdict.
 func (p *Plan) removeRuns(names ...string) {
 	needed, spare := p.examples()
 	for _, run := range p.stalls {
 		if !run.isCleanElsewhere {
 			needed = append(needed, run.folders()...)
 		}
+	}
+	for _, run := range p.groups {
+		needed = append(needed, run.folders()...)
 	}
 	for _, part := range p.parts {
 		needed = append(needed, part.today.Example)

@@ -58,18 +58,19 @@ func (m *memory) forget(names []failure.Name) {
 	for _, run := range m.stalls {
 		run.found = slices.DeleteFunc(slices.Clone(run.found), isNamed)
 	}
+	for _, run := range m.groups {
+		run.Rows = slices.DeleteFunc(slices.Clone(run.Rows), func(row huntreport.Finding) bool { return isNamed(row.Finding) })
+	}
 	m.stalls = slices.DeleteFunc(m.stalls, func(run *stalledRun) bool { return len(run.found) == 0 })
 }
 
-// findingsOfRows lists those of each row in which one has a title. What may follow from a row is
-// not forgotten with it.
+// findingsOfRows lists those of each row in which one has a title.
 func findingsOfRows(rows []huntreport.Failure, title string) (named []huntreport.Finding) {
 	for _, row := range rows {
 		own := append([]huntreport.Finding{row.Finding}, row.Also...)
 		if slices.ContainsFunc(own, func(f huntreport.Finding) bool { return f.Title() == title }) {
 			named = append(named, own...)
 		}
-		named = append(named, findingsOfRows(row.MayFollow, title)...)
 	}
 	return named
 }

@@ -6,10 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"soak/history/failure"
 	"soak/internal/text/english"
 	"soak/results/huntreport"
-	"soak/results/listing"
 	"soak/results/track"
 )
 
@@ -27,7 +25,7 @@ func (p *Plan) findings() (all []huntreport.Finding) {
 			all = append(all, found)
 		}
 	}
-	all = slices.Concat(all, p.fixedChecks(), p.withdrawnVersions())
+	all = append(all, p.suiteFindings()...)
 	for _, run := range p.stalls {
 		all = append(all, p.openStalls(run)...)
 	}
@@ -41,7 +39,7 @@ func (p *Plan) findings() (all []huntreport.Finding) {
 // and the worst damage on the hunted build, so that an entry of `soak accept` covers all of it.
 func (p *Plan) listed(f *trackedFailure) huntreport.Finding {
 	found := huntreport.Finding{Finding: f.example.Finding, Standing: f.standing, Parts: f.parts(), FirstSeen: f.Own[0].Run.Began}
-	if !f.canRepeat {
+	if !p.hasFolder(found.Folder) {
 		found.Folder = ""
 	}
 	for _, s := range p.onHuntedBuild(f.Own) {
@@ -58,9 +56,7 @@ func (p *Plan) listed(f *trackedFailure) huntreport.Finding {
 		found.Clean, found.Progress = f.Clean, p.progressWords(f)
 	}
 	if p.baseline != nil {
-		t := &f.trial
-		found.Here = huntreport.RunCount{Shown: t.Sightings, Of: t.Sightings + t.Here.Clean}
-		found.OnBaseline = huntreport.RunCount{Shown: t.Baseline.Shown, Of: t.Baseline.Shown + t.Baseline.Clean}
+		found.Here, found.OnBaseline = runCountOf(f.compared.Here), runCountOf(f.compared.Base)
 		found.Evidence = p.evidenceWords(f, found.Here, found.OnBaseline)
 	}
 	return found
@@ -98,19 +94,25 @@ const (
 // evidenceWords tell the user why a failure counts as old, new or not compared, mostly by how often
 // each of the two builds has shown it.
 func (p *Plan) evidenceWords(f *trackedFailure, here, onBaseline huntreport.RunCount) string {
-	t := &f.trial
-	if t.Comparison() == track.Old && onBaseline.Shown == 0 {
+	c := &f.compared
+	if c.byList && c.standing == track.Old {
 		return evidenceOfList
 	}
-	if t.Comparison() == track.Regression && t.CameLater {
+	if c.byList {
 		return evidenceOfLaterBug
 	}
 	const counts = "it has shown in %d of %s of this build, and in %d of %d of the baseline"
 	clauses := []string{fmt.Sprintf(counts, here.Shown, english.Plural(here.Of, "run"), onBaseline.Shown, onBaseline.Of)}
-	if t.Lacking != "" {
-		clauses = append(clauses, "the baseline lacks "+t.Lacking)
+	if c.Lacking != "" {
+		clauses = append(clauses, "the baseline lacks "+c.Lacking)
 	}
-	if t.Comparison() == track.NotCompared {
+	if c.copied > 1 {
+		clauses = append(clauses, fmt.Sprintf("%d whole runs have found it, and none of their copies on the baseline", c.copied))
+	}
+	if c.standing == track.Regression && onBaseline.Shown > 0 {
+		clauses = append(clauses, "the baseline loses far less")
+	}
+	if c.standing == track.NotCompared {
 		clauses = append(clauses, p.whyNotCompared(f))
 	}
 	return strings.Join(clauses, "; ")
@@ -120,51 +122,10 @@ func (p *Plan) evidenceWords(f *trackedFailure, here, onBaseline huntreport.RunC
 func (p *Plan) whyNotCompared(f *trackedFailure) string {
 	here, onBaseline := p.repeatsToday(f, false), p.repeatsToday(f, true)
 	switch {
-	case !p.isBaselineProbed:
-		return "this hunt has not probed the baseline"
-	case p.isNewUnderAnotherName(f):
-		return "its failure is new under another name"
-	case f.Policy() == track.ByProbe && f.trial.Baseline.Clean == 0:
-		return "the probe cannot make this check on the baseline"
 	case !f.canRepeat:
 		return "it cannot be repeated, as its run's folder is gone"
 	case onBaseline.why != "":
 		return "on the baseline: " + onBaseline.why
 	}
 	return cmp.Or(here.why, "the next hunt goes on")
-}
-
-// fixedChecks are the baseline's wrong results that are gone from the hunted build. Each of the
-// baseline's probes must have them, and at least two, as one may have met a slow start.
-func (p *Plan) fixedChecks() (fixed []huntreport.Finding) {
-	for _, wrong := range p.checksOnlyOnBaseline() {
-		if there := evidenceOf(ofPart(p.ofBaseline(), probePart), &wrong); there.Shown > 1 && there.Clean == 0 {
-			standing := listing.Standing{Presence: track.Gone, Comparison: track.Old}
-			fixed = append(fixed, huntreport.Finding{Finding: wrong, Standing: standing, Parts: []string{"the probe on the baseline"}})
-		}
-	}
-	return fixed
-}
-
-// checksOnlyOnBaseline are the baseline's wrong results of checks that the hunted build passes.
-// Those that a hunted build has had too are listed with the other failures.
-func (p *Plan) checksOnlyOnBaseline() (all []failure.Finding) {
-	ownProbes := ofPart(p.ofHuntedBuild(), probePart)
-	for _, probe := range ofPart(p.ofBaseline(), probePart) {
-		for _, wrong := range probe.Findings {
-			isListed := p.book.HasSeen(wrong.Name) || hasName(all, wrong.Name)
-			if !isListed && track.ByProbe.IsGone(track.Evidence{}, evidenceOf(ownProbes, &wrong).Clean) {
-				all = append(all, wrong)
-			}
-		}
-	}
-	return all
-}
-
-// evidenceOf counts what probes say about a wrong result.
-func evidenceOf(probes []*track.Entry, wrong *failure.Finding) (evidence track.Evidence) {
-	for _, probe := range probes {
-		evidence.Count(probe.Says(wrong))
-	}
-	return evidence
 }

@@ -15,6 +15,7 @@ import (
 type memory struct {
 	book   track.Book
 	stalls []*stalledRun
+	groups []*groupRun // of the suite
 	// forgottenTitles are those that --forget has ever dropped.
 	forgottenTitles map[string]bool
 	// idsWithoutBug are those of findings that 0.8.0 may have stored without their known bug.
@@ -24,10 +25,8 @@ type memory struct {
 	series track.Series // a hunt in pods learns its build only from its first run
 	// ownFiles and baselineFiles are the digests by which builds are known as baselines.
 	ownFiles, baselineFiles string
-	// isBaselineProbed says that a probe has confirmed what is remembered of the baseline.
-	isBaselineProbed bool
-	runs             []*taskRun
-	forgotten        []failure.Name
+	runs                    []*taskRun
+	forgotten               []failure.Name
 	// unsafe are the user's unsafe settings, and formerUnsafe those in the hunt before.
 	unsafe, formerUnsafe, baselineUnsafe []history.UnsafeSetting
 }
@@ -36,11 +35,11 @@ type memory struct {
 // lasts over all hunts, and drops the failures that the user has asked to forget.
 func (m *memory) beginHunt(e *entry) {
 	*m = memory{
-		book: m.book, stalls: m.stalls, forgottenTitles: m.forgottenTitles, idsWithoutBug: m.idsWithoutBug,
+		book: m.book, stalls: m.stalls, groups: m.groups, forgottenTitles: m.forgottenTitles, idsWithoutBug: m.idsWithoutBug,
 		formerUnsafe: m.unsafe,
 
 		series:   track.Series{Build: e.Build, Settings: e.Settings, Began: *e.Began},
-		ownFiles: e.Identity, baselineFiles: e.Baseline, isBaselineProbed: e.trustsBaseline,
+		ownFiles: e.Identity, baselineFiles: e.Baseline, baselineUnsafe: e.BaselineUnsafe,
 	}
 	m.forget(e.Forgotten)
 	for _, run := range m.stalls { // they stay, but each hunt may repeat them anew
@@ -71,13 +70,8 @@ func (m *memory) remember(r *taskRun) (fresh []failure.Finding) {
 	return fresh
 }
 
-// rememberOfBaseline takes a run on the baseline. The hunt's first probe there decides whether what
-// earlier hunts know of the baseline still holds.
+// rememberOfBaseline takes a run on the baseline.
 func (m *memory) rememberOfBaseline(t *Task, o *Outcome, e *track.Entry) {
-	if e.Judged.IsProbe() && !m.isBaselineProbed {
-		m.book.ForgetIfContradicted(e)
-		m.isBaselineProbed = true
-	}
 	m.book.Add(e)
 	m.baselineUnsafe = unionOfSettings(m.baselineUnsafe, o.Unsafe)
 	for _, run := range m.stalls {
@@ -88,6 +82,7 @@ func (m *memory) rememberOfBaseline(t *Task, o *Outcome, e *track.Entry) {
 // entryOf is a run as the book keeps it: its observation, with its build, and what it has repeated.
 func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 	e := &track.Entry{Observation: o.Observation, Began: m.series.Began, Source: string(t.kind()), IsSearch: t.kind() == searchPart}
+	e.Origin, e.IsComparison = t.origin(), t.Part == comparePart
 	e.IsWhole = o.isJudged() && !t.Quick && !o.Blocked && !o.CutShort
 	switch {
 	case t.OnBaseline: // the book knows a baseline only by its files
@@ -95,12 +90,8 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 	case o.Build == m.series.Build: // a run that a killed hunt has left may be of another build
 		e.Files = m.ownFiles
 	}
-	if t.Checks != nil { // it must not pass for a whole probe
-		e.Source, e.IsComparison, e.IsExcerpt = string(repeatPart), true, true
-		e.OnlyChecks = t.Checks
-	}
 	if t.Repeat != nil {
-		e.IsComparison, e.IsExcerpt = t.Part == comparePart, t.Excerpt
+		e.IsExcerpt = t.Excerpt
 		if !t.Excerpt { // that is a run with a schedule of its own
 			e.Judged.Repeated = t.Repeat.Folder
 		}
@@ -118,32 +109,21 @@ func (m *memory) join(other *memory, isKnown func(began time.Time) bool) {
 	// No rule counts the stalls or this list of runs, so duplicates do no harm there.
 	m.stalls = append(m.stalls, other.stalls...)
 	m.runs = append(m.runs, other.runs...)
+	m.groups = append(m.groups, other.groups...)
 	if m.series.Began.IsZero() || other.series.Began.Before(m.series.Began) {
 		m.series.Began = other.series.Began
 	}
 	m.series.Build = cmp.Or(m.series.Build, other.series.Build)
 	m.series.Settings = cmp.Or(m.series.Settings, other.series.Settings)
 	m.baselineFiles = other.baselineFiles
-	m.isBaselineProbed = m.isBaselineProbed || other.isBaselineProbed
 	m.unsafe = unionOfSettings(m.unsafe, other.unsafe)
 	m.formerUnsafe = unionOfSettings(m.formerUnsafe, other.formerUnsafe)
 	m.baselineUnsafe = unionOfSettings(m.baselineUnsafe, other.baselineUnsafe)
 }
 
-// ofBaseline lists the baseline's runs in all hunts. It is empty until this hunt's probe has
-// confirmed that the baseline is still the same build.
+// ofBaseline lists the baseline's runs in all hunts.
 func (m *memory) ofBaseline() []*track.Entry {
-	return m.book.Entries(func(e *track.Entry) bool { return m.isBaselineProbed && e.Files == m.baselineFiles })
-}
-
-// ofHuntedBuild lists that build's runs in all hunts.
-func (m *memory) ofHuntedBuild() []*track.Entry {
-	return m.book.Entries(func(e *track.Entry) bool { return e.Build == m.series.Build })
-}
-
-// ofPart keeps the runs of one part.
-func ofPart(runs []*track.Entry, part Part) []*track.Entry {
-	return slices.DeleteFunc(runs, func(e *track.Entry) bool { return e.Source != string(part) })
+	return m.book.Entries(func(e *track.Entry) bool { return m.baselineFiles != "" && e.Files == m.baselineFiles })
 }
 
 // hasSteps reports whether a few requests or settings repeat a finding.

@@ -65,7 +65,6 @@ func (e *entry) UnmarshalJSON(line []byte) error {
 	if err := json.Unmarshal(line, &older); err != nil {
 		return err
 	}
-	e.trustsBaseline = e.Baseline != ""
 	for _, key := range older.Forgot {
 		e.Forgotten = append(e.Forgotten, nameOfKey(key))
 	}

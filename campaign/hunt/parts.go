@@ -13,6 +13,7 @@ type Part string
 // build on the baseline.
 const (
 	probePart    Part = "probe"
+	suitePart    Part = "suite"
 	searchPart   Part = "search"
 	defaultPart  Part = "default run"
 	shortPart    Part = "short run"
@@ -49,6 +50,7 @@ func (p *partInfo) isSweep() bool { return p.name == extremesPart || p.name == p
 // parts has the cheapest first.
 var parts = []partInfo{
 	{name: probePart, unit: "check", usual: 10 * time.Second, proof: "the probe"},
+	{name: suitePart, unit: "test"},
 	{name: searchPart, unit: "seed", share: 2, usual: 15 * time.Second, proof: "the search"},
 	{name: defaultPart, unit: "seed", share: 0.5, usual: 4 * time.Minute, proof: "a run under faults"},
 	{name: shortPart, unit: "seed", usual: time.Minute, proof: "a run under faults"},

@@ -62,8 +62,8 @@ type entry struct {
 	// Identity and Baseline are the identities of the two servers.
 	Identity string `json:"identity,omitempty"`
 	Baseline string `json:"baseline,omitempty"`
-	// trustsBaseline is set for the hunts of older releases, which probed a baseline only once.
-	trustsBaseline bool
+	// BaselineUnsafe are the unsafe settings of the baseline.
+	BaselineUnsafe []history.UnsafeSetting `json:"baseline_unsafe,omitempty"`
 
 	Run   *taskRun         `json:"run,omitempty"`
 	Ended *huntreport.Past `json:"ended,omitempty"`
@@ -180,7 +180,7 @@ func (p *Plan) begin() error {
 	p.removeRunsWithoutVerdict()
 	beginning := entry{Began: new(p.now()), Build: p.ownServer.Build, Settings: p.ownServer.Settings, Forgotten: forgotten, Identity: p.ownIdentity}
 	if p.baseline != nil {
-		beginning.Baseline = p.baseline.identity
+		beginning.Baseline, beginning.BaselineUnsafe = p.baseline.identity, p.baseline.unsafe
 	}
 	if err := p.record(beginning); err != nil {
 		return err
@@ -222,7 +222,7 @@ func (p *Plan) beginStep(part *progress, t *Task) {
 	if t.Anew {
 		part.planner, part.surveyed = clusters.NewPlanner(p.Shard), ""
 	}
-	if t.Step != nil && !t.Alone {
+	if t.isOfPlanner() {
 		part.planner.Begin(*t.Step)
 	}
 }
@@ -265,6 +265,9 @@ func (p *Plan) takeRun(r *taskRun) {
 	}
 	p.journaled[o.Folder] = true
 	p.spareRuns = p.rememberStalls(t, o)
+	if o.Suite != nil {
+		p.spareRuns = p.rememberGroup(t, o)
+	}
 	p.version = cmp.Or(p.version, o.Version)
 	if t.Part == searchPart { // the other parts add settings of their own
 		p.subject = cmp.Or(p.subject, o.Subject)
@@ -284,7 +287,7 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 		p.removeRuns(o.Folder)
 		return o.Trouble.Err()
 	}
-	if !t.surveys() && o.Verdict != Refused && o.Verdict != Interrupted {
+	if !t.surveys() && t.Group == "" && o.Verdict != Refused && o.Verdict != Interrupted {
 		// One bad run is no reason to leave half of the machine idle for the next ten.
 		p.room.Suffered(crowd, o.isJudged() || crowd.Peak <= leastAtOnce, o.Starved)
 	}
@@ -295,6 +298,11 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 	if !t.OnBaseline {
 		p.acceptGaps(&o)
 		first = p.unseenToday(o.Findings)
+	}
+	if o.Suite != nil {
+		for _, row := range o.Suite.Rows {
+			first = append(first, row.Finding)
+		}
 	}
 	if err := p.recordRun(t, &o); err != nil {
 		return err

@@ -169,6 +169,9 @@ func named(id string) failure.Name { return failure.Name{ID: id} }
 
 // do makes a run, lets the test change it, and then says what that run could judge.
 func (s *fakeServer) do(t *Task) Outcome {
+	if t.Group != "" {
+		return s.runGroup(t)
+	}
 	tried := *s
 	if t.OnBaseline {
 		tried.bugs, tried.build, tried.dir = s.baselineBugs, "base", filepath.Join(s.dir, baselineFolder)

@@ -74,7 +74,7 @@ func (p *progress) count(t *Task, o *Outcome, fresh firstSeenCounts) {
 	if o.Verdict != Refused {
 		p.lastBuild = cmp.Or(o.Build, p.lastBuild)
 	}
-	if t.Step != nil && !t.Alone {
+	if t.isOfPlanner() {
 		p.planner.End(*t.Step, o.Learned, o.CutShort || o.Verdict == Refused)
 		today.Tried += p.triedBy(o)
 	}
@@ -130,9 +130,12 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	if !o.CutShort && o.Verdict != listing.HarnessFailed {
 		p.took = append(p.took[max(0, len(p.took)+1-remembered):], o.Took)
 	}
+	if o.Suite != nil {
+		today.Tried += o.Suite.Tests
+	}
 	switch p.unit {
 	case "check":
-		today.Tried = len(o.Judged.Checks)
+		today.Tried += len(o.Judged.Checks)
 	case "seed", huntreport.UnitOfReductions:
 		today.Tried++
 		today.Seeds = append(today.Seeds, t.Seed)

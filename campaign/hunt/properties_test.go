@@ -25,7 +25,6 @@ type drawnRun struct {
 }
 
 var drawnFailures = []failure.Finding{
-	{Name: failure.OfCheck("fetch"), Rank: failure.FailingRequest, Versions: []int16{4}},
 	{Name: named("wrong-error:Produce"), Checker: checkers.Sequences, Rank: failure.FailingRequest},
 	{Name: failure.Name{ID: "wrong-error:Fetch", KnownBug: "KAFKA-1"}, Checker: checkers.Sequences, Rank: failure.Hang},
 	{Name: named("transaction-hangs"), Checker: checkers.TxnHanging, Rank: failure.Hang},
@@ -47,7 +46,6 @@ func drawRuns(random *rand.Rand) (runs []drawnRun) {
 		runs = append(runs, drawnRun{t, o})
 		return &runs[len(runs)-1].outcome
 	}
-	add(Task{Part: comparePart, Like: probePart, OnBaseline: true})
 	for _, part := range []Part{probePart, searchPart, defaultPart} {
 		if o := add(Task{Part: part}); random.IntN(8) == 0 {
 			o.Verdict, o.Gaps = listing.Inconclusive, []failure.Gap{{What: "too few faults"}}
@@ -57,14 +55,9 @@ func drawRuns(random *rand.Rand) (runs []drawnRun) {
 		if random.IntN(4) > 0 {
 			continue
 		}
-		source, repeat := searchPart, Task{Part: comparePart, Like: probePart}
-		if f.Check() == "" {
-			f.Folder = fmt.Sprint("run-", i)
-			repeat.Like, repeat.Repeat = repeatPart, &f
-		} else {
-			source = probePart
-		}
-		add(Task{Part: source}, f)
+		f.Folder = fmt.Sprint("run-", i)
+		repeat := Task{Part: comparePart, Like: repeatPart, Repeat: &f}
+		add(Task{Part: searchPart}, f)
 		for _, repeat.OnBaseline = range []bool{false, true} {
 			rate := []float64{0, 0, 0.5, 1}[random.IntN(4)]
 			for range random.IntN(12) {
@@ -83,7 +76,7 @@ func drawRuns(random *rand.Rand) (runs []drawnRun) {
 func planAfter(runs []drawnRun, accepted *known.File) *Plan {
 	began := time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC)
 	p := newPlan(Options{Known: accepted}, func() time.Time { return began })
-	p.baseline = &baselineInfo{identity: "base", name: "base", bugs: []string{"KAFKA-1"}}
+	p.baseline = &baselineInfo{identity: "base", name: "base", listed: baselineBugs{has: []string{"KAFKA-1"}}}
 	p.take(&entry{Began: &began, Build: "new", Identity: "new", Baseline: "base"})
 	for _, run := range runs {
 		p.take(&entry{Run: &taskRun{Task: run.task, Outcome: run.outcome}})

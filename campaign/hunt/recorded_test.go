@@ -4,7 +4,6 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"flag"
-	"fmt"
 	"io"
 	"maps"
 	"os"
@@ -21,7 +20,7 @@ import (
 // testdata/histories.txt.gz has seeded hunts that the rules of 0.9.0 have made on a fake server,
 // with and without a baseline, with kills and with spoilt runs. Each line of their journals is
 // followed by a tab, the verdict after it, and each finding as name|presence|comparison|next
-// run|example.
+// run|example. Beside a baseline, only what was old must stay so: the suite's rules decide the rest.
 
 var recordedHistories = flag.String("histories", "testdata/histories.txt.gz", "the recorded hunts")
 
@@ -77,8 +76,6 @@ func standingsOf(p *Plan, r *huntreport.Result) map[string]recordedFinding {
 			case tracked.Sought.Name != f.Name || f.Presence == track.Stall:
 			case p.wantsRepeat(tracked):
 				next = "repeat"
-			case p.baseline != nil && p.needsTries(tracked):
-				next = "compare"
 			}
 		}
 		findings[f.Words()] = recordedFinding{string(f.Presence), string(f.Comparison), next, f.Folder}.withoutStalledRun()
@@ -90,16 +87,9 @@ func standingsOf(p *Plan, r *huntreport.Result) map[string]recordedFinding {
 func changedRule(p *Plan, name string, was, now recordedFinding) string {
 	at := slices.IndexFunc(p.failures(), func(f *trackedFailure) bool { return f.Sought.Words() == name })
 	if at < 0 {
-		if wasFixed := was.presence == string(track.Gone) && was.comparison == string(track.Old); wasFixed && now.presence == "" {
-			return "a check is fixed only if the baseline has failed it twice, and never passed it"
-		}
 		return ""
 	}
 	f := p.failures()[at]
-	examples := slices.DeleteFunc(slices.Clone(f.Own), func(s track.Sighting) bool { return s.Folder == "" })
-	isOtherBuild := func(e *track.Entry) bool { return e.Build != "" && e.Build != f.example.Run.Build }
-	hasOtherRepeats := len(examples) > 1 || slices.ContainsFunc(f.Repeats(f.example.Folder), isOtherBuild)
-	hasOldChanged := (was.comparison == string(track.Old)) != (now.comparison == string(track.Old))
 	switch {
 	case needsMoreRepeats(f) && (was.presence != now.presence || was.next != now.next):
 		return "a failure under faults is gone by the same rule as outside a hunt"
@@ -107,22 +97,8 @@ func changedRule(p *Plan, name string, was, now recordedFinding) string {
 		return "a failure is first seen, or back, only by what earlier hunts have shown"
 	case was.presence == string(track.Gone) && now.presence == "" && f.Presence == track.Gone:
 		return "a failure is listed as gone only once"
-	case was.presence != now.presence, hasOldChanged:
-		return ""
-	case was.comparison != now.comparison && hasOtherRepeats:
-		return "only the repeats of one run, on the build that made it, give its rate"
-	case was.comparison != now.comparison && !f.isOnHuntedBuild():
-		return "a failure of another build keeps the comparison that it had there"
-	case was.comparison == string(track.Rare) && now.comparison == string(track.NotCompared) && f.trial.Here.Unjudged+f.trial.Baseline.Unjudged > 0:
-		return "a repeat without a verdict makes no failure rare"
-	case was.comparison != now.comparison:
-		return ""
-	case was.next != now.next && hasOtherRepeats && p.baseline != nil:
-		return "only the repeats of one run, on the build that made it, give its rate"
-	case was.next != now.next && f.Policy() == track.BySchedule && p.repeatsToday(f, false).count() > 0:
+	case was.presence == now.presence && was.next != now.next && f.Policy() == track.BySchedule && p.repeatsToday(f, false).count() > 0:
 		return "one repeat counts for all failures of its run"
-	case was.next == now.next && f.trial.Doubt() < 1:
-		return "an example stays once its repeats have begun"
 	}
 	return ""
 }
@@ -143,6 +119,20 @@ func lacksVerdicts(r *huntreport.Result) bool {
 	})
 }
 
+// countStillOld leaves out the probe's checks, which the suite compares anew in each hunt.
+func countStillOld(t *testing.T, before, today map[string]recordedFinding) (count int) {
+	t.Helper()
+	for name, now := range today {
+		if before[name].comparison != string(track.Old) {
+			continue
+		}
+		if count++; now.comparison != string(track.Old) {
+			t.Errorf("%s was old, and is %s", name, now.comparison)
+		}
+	}
+	return count
+}
+
 func TestRecordedHuntsAreJudgedAsBefore(t *testing.T) {
 	file := must[*os.File](t)(os.Open(*recordedHistories))
 	defer file.Close()
@@ -159,11 +149,13 @@ func TestRecordedHuntsAreJudgedAsBefore(t *testing.T) {
 		verdict, before := parseRecorded(state)
 		today, names := standingsOf(p, r), maps.Clone(before)
 		maps.Copy(names, today)
-		hasOtherComparison := false
+		if p.baseline != nil {
+			met["stays old"] += countStillOld(t, before, today)
+			continue
+		}
 		for name := range names {
 			was, now := before[name], today[name]
 			met["presence "+now.presence]++
-			met["comparison "+now.comparison]++
 			if was == now {
 				continue
 			}
@@ -172,7 +164,6 @@ func TestRecordedHuntsAreJudgedAsBefore(t *testing.T) {
 				t.Errorf("line %d: %s was %+v, and is %+v", n+1, name, was, now)
 			}
 			met[rule]++
-			hasOtherComparison = hasOtherComparison || was.comparison != now.comparison
 		}
 		switch {
 		case verdict == r.Verdict:
@@ -183,15 +174,13 @@ func TestRecordedHuntsAreJudgedAsBefore(t *testing.T) {
 			met["a failure is not gone yet"]++
 		case verdict == listing.Inconclusive && p.whyIdle() != "":
 			met["it was idle, which no journal says"]++
-		case hasOtherComparison:
-			met[fmt.Sprintf("%s, and now %s, by another comparison", verdict, r.Verdict)]++
 		default:
 			t.Errorf("line %d: the verdict was %s, and is %s: %s", n+1, verdict, r.Verdict, r.Sentence)
 		}
 	}
 	for _, what := range []string{
 		"presence new", "presence back", "presence open", "presence unsure", "presence gone", "presence undecided", "presence other-settings",
-		"comparison old", "comparison new", "comparison rare", "comparison undecided",
+		"stays old",
 	} {
 		if met[what] == 0 {
 			t.Errorf("no finding has the %s", what)

@@ -47,7 +47,7 @@ func TestAHuntWorksAroundAnOldFailureAndNamesItFirst(t *testing.T) {
 		t.Errorf("the verdict is %q", r.Sentence)
 	}
 	first := r.Failures[0]
-	if first.Heading != huntreport.SectionBlocking || len(first.MayFollow) != 1 || first.MayFollow[0].ID != hang.ID {
+	if first.Heading != huntreport.SectionBlocking || first.ID != deadlock.ID {
 		t.Errorf("the first row is %+v", first)
 	}
 	if hidden := rowOf(t, r, ofFaults.ID); hidden.Comparison != track.Regression {

@@ -8,11 +8,9 @@ import (
 	"slices"
 	"testing"
 
-	"soak/campaign/internal/series"
 	"soak/history/failure"
 	"soak/results/huntreport"
 	"soak/results/listing"
-	"soak/results/track"
 )
 
 func TestAHuntOfAReleaseIsContinued(t *testing.T) {
@@ -49,14 +47,7 @@ func releasedWithBaseline(t *testing.T) *fakeServer {
 
 func TestAHuntOfAReleaseKeepsWhatItsBaselineHasShown(t *testing.T) {
 	s := releasedWithBaseline(t)
-	p := must[*Plan](t)(s.open(tenMinutes))
-	remembered := ofPart(p.book.Entries(func(e *track.Entry) bool { return e.Build == "" }), probePart)[0]
-	probe := Outcome{Observation: remembered.Observation, Verdict: listing.Holds}
-	if err := p.Record(&Task{Part: comparePart, Like: probePart, OnBaseline: true}, probe, series.Crowd{}); err != nil {
-		t.Fatal(err)
-	}
-	// A new failure is compared under only one of its names.
-	s.wantComparisons(s.close(p, nil), "violated: probe:sequence-gap new, refused:Fetch:OFFSET_OUT_OF_RANGE-for-NONE old, "+
+	s.wantComparisons(s.close(must[*Plan](t)(s.open(tenMinutes)), nil), "inconclusive: refused:Fetch:OFFSET_OUT_OF_RANGE-for-NONE old, "+
 		"unguarded:Produce:NONE-for-OUT_OF_ORDER_SEQUENCE_NUMBER undecided, wrong-value:ListOffsets.Offset old")
 }
 

@@ -14,7 +14,7 @@ import (
 // nextRepeat chooses an open failure, the quickest first. None begins after half of a hunt, and
 // none goes on after two thirds. A pod lacks the stored runs.
 func (p *Plan) nextRepeat() *Task {
-	canRun := p.width == 0 && !p.isResting(p.part(repeatPart)) && !p.awaitsBaselineProbe()
+	canRun := p.width == 0 && !p.isResting(p.part(repeatPart))
 	if !canRun || p.timeLeft() < p.Time/2 {
 		return nil
 	}
@@ -55,7 +55,7 @@ func (p *Plan) wantsRepeat(f *trackedFailure) bool {
 		return false
 	}
 	switch today := p.repeatsToday(f, false); {
-	case today.areFruitless(), f.IsOutdoneOn(p.series.Build), f.standing.Comparison == track.Rare:
+	case today.areFruitless(), f.IsOutdoneOn(p.series.Build), f.standing.Comparison == track.SetAside:
 		return false
 	case f.Presence == track.Open:
 		// This build has shown it, so it is hardly fixed. That is worth one repeat, but none for a

@@ -71,15 +71,15 @@ func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 	if part.name == comparePart {
 		return p.rowOfComparisons(row), p.baseline != nil
 	}
-	isStandIn := part.name == reducedPart || part.name == shortPart
-	if isStandIn && part.today.begun+row.AllRuns() == 0 {
+	if part.name == suitePart && p.baseline != nil {
+		return p.rowOfSuite(row), true
+	}
+	isOptional := part.name == reducedPart || part.name == shortPart || part.name == suitePart
+	if isOptional && part.today.begun+row.AllRuns() == 0 {
 		return row, false
 	}
 	if part.name == probePart && row.Judged() > 0 {
 		row.Left = new(0)
-		if leftOut := p.checksLeftOut(); leftOut != "" {
-			row.EndedEarly, row.Note = row.Judged(), leftOut
-		}
 	}
 	p.countOldGaps(part, &row)
 	if part.planner != nil {
@@ -108,13 +108,11 @@ func (p *Plan) reproduce(f *huntreport.Finding) string {
 	folder := filepath.Join(p.Dir, f.Folder)
 	var words []string
 	switch {
-	case f.Check() != "" && f.Name.Request != "": // a withdrawn version, which fails no check
-		words = slices.Concat([]string{"probe"}, p.ProbeFlags, []string{"--json"})
 	case f.Check() != "":
 		words = slices.Concat([]string{"probe"}, p.ProbeFlags, []string{"--check", f.Check()})
 	case f.Folder == "":
 		return "# its run's folder is gone"
-	case f.Presence == track.Stall: // its run has no such failure to reproduce
+	case f.Presence == track.Stall, isMereChange(f): // its run has no such failure to reproduce
 		words = []string{"explain", folder}
 	default:
 		words = []string{"reproduce", folder, "--failure", f.ID}

@@ -3,15 +3,19 @@ package hunt
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"maps"
 	"time"
 
 	"soak/campaign/child"
+	"soak/campaign/clusters"
 	"soak/campaign/internal/swarm"
+	"soak/campaign/suite"
 	"soak/chaos/scenario"
 	"soak/history/failure"
 	"soak/internal/input/runspec"
+	"soak/internal/text/exitcode"
 	"soak/results/listing"
 	"soak/run"
 	"soak/run/launch"
@@ -37,8 +41,10 @@ func (s *Server) do(ctx context.Context, runs child.Runner, t Task, dir string) 
 	switch changed := s.checkUnchanged(ctx); {
 	case changed != nil:
 		o = without(Refused, changed)
-	case t.kind() == probePart:
-		o = s.probe(ctx, t)
+	case t.Group != "":
+		o = s.runSuite(ctx, runs, t)
+	case t.Part == probePart:
+		o = s.probe(ctx, runs, t)
 	case t.kind() == repeatPart:
 		o = s.repeat(ctx, runs, t, dir)
 	default:
@@ -58,6 +64,33 @@ func (s *Server) do(ctx context.Context, runs child.Runner, t Task, dir string) 
 func without(verdict listing.Verdict, why error) Outcome {
 	return Outcome{Verdict: verdict, Why: run.OneLine(why)}
 }
+
+// probe comes first, so it also shows whether the server starts at all.
+func (s *Server) probe(ctx context.Context, runs child.Runner, t Task) Outcome {
+	spec := s.request.Spec
+	spec.Scenario, spec.YAML, spec.Seed, spec.Label = string(probePart), suite.ProbeScenario(), &t.Seed, s.request.Label
+	made := runs.Do(ctx, spec, time.Minute, io.Discard)
+	o := without(listing.HarnessFailed, cmp.Or(made.Err, errNoProbe))
+	if made.Folder != nil && made.Report != nil {
+		o = outcomeOf(made.Folder, made.Report)
+	} else if made.Folder != nil {
+		o.Folder = made.Folder.Name()
+	}
+	switch {
+	case ctx.Err() != nil: // requests that were cut off look like those without a response
+		return Outcome{Verdict: Interrupted, Observation: failure.Observation{Folder: o.Folder}}
+	case !o.Judged.IsProbe() && len(o.Findings) == 0:
+		cause := exitcode.Wrap(exitcode.Harness, "the nodes did not start", errors.New(o.Why), "soak probe --logs DIR keeps their logs")
+		o.Trouble = clusters.TroubleOf(cmp.Or(made.Refusal, error(cause)))
+	case len(o.Findings) > 0:
+		o.Verdict, o.Why = listing.Violated, ""
+	case len(o.Gaps) > 0:
+		o.Verdict, o.Why = listing.Inconclusive, o.Gaps[0].What
+	}
+	return o
+}
+
+var errNoProbe = errors.New("the probe has no result")
 
 func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
 	spec, expected, err := s.specOf(ctx, t, runs.Out)
@@ -86,7 +119,7 @@ func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
 	}
 	if t.Alone {
 		o.Clean = o.isWhole && o.Verdict != listing.HarnessFailed && len(o.Findings)+len(o.Stalls) == 0
-	} else if t.Step != nil {
+	} else if t.Step != nil && !t.OnBaseline {
 		s.learn(ctx, t, made, &o)
 	}
 	return o

@@ -11,6 +11,7 @@ import (
 	"soak/campaign/clusters"
 	"soak/campaign/internal/builds"
 	"soak/campaign/internal/swarm"
+	"soak/campaign/suite"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/input/shard"
@@ -44,7 +45,9 @@ type Server struct {
 	identity string
 	unsafe   []history.UnsafeSetting // in the user's files
 
-	baseline *Server // may be nil
+	tested   *suite.Build // as the suite starts it
+	jobs     int          // as in Options
+	baseline *Server      // may be nil
 	// adapt takes the settings of the hunted server out of its stored scenarios. It may be nil.
 	adapt func(*scenario.Scenario)
 
@@ -97,7 +100,7 @@ func newServer(ctx context.Context, r Request, say func(format string, args ...a
 	s.build = shard.Sum(sums, portable.Hidden().ByFlag(), portable.SecretsSum(), r.Label)
 	s.digests, s.unsafe = sums, setup.Options(0).Called.Unsafe
 	s.settings = shard.Sum(sums.Settings, r.Shape.Nodes, builds.PlainVariables(portable.Hidden().Set))
-	s.identity = builds.Identity(setup, sums)
+	s.identity, s.tested = builds.Identity(setup, sums), suite.BuildOf(r.Request, setup, sums)
 	return s, setup, nil
 }
 

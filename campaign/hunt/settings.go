@@ -41,8 +41,6 @@ func (p *Plan) settingFindings() (all []huntreport.Finding) {
 		}
 		switch {
 		case p.baseline == nil:
-		case p.awaitsBaselineProbe():
-			found.Comparison = track.NotCompared
 		case hasName(findingsOfSettings(p.baselineUnsafe), setting.Name):
 			found.Comparison, found.Evidence = track.Old, "the baseline has this setting too"
 		default:

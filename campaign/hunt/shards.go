@@ -71,9 +71,8 @@ func (p *Plan) merged(shards []*huntreport.Result, lacking string) *huntreport.R
 		p.shardFindings = append(p.shardFindings, r.Findings()...)
 	}
 	if whole.Baseline != "" {
-		p.baseline = &baselineInfo{
-			bugs: listedBugs(p.shardFindings, evidenceOfList), laterBugs: listedBugs(p.shardFindings, evidenceOfLaterBug),
-		}
+		listed := baselineBugs{has: listedBugs(p.shardFindings, evidenceOfList), cameLater: listedBugs(p.shardFindings, evidenceOfLaterBug)}
+		p.baseline = &baselineInfo{listed: listed}
 	}
 	whole.Conclude(p.findings())
 	return whole

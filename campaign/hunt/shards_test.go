@@ -49,7 +49,7 @@ func TestShardsWithAnOldFailureHideNoWorseOne(t *testing.T) {
 	newFakeServer(t).wantComparisons(whole, "violated: wrong-error:Produce new, wrong-error:Produce old")
 }
 
-func TestAHangThatEachShardSeesOnceIsNotRare(t *testing.T) {
+func TestAHangThatEachShardSeesOnceIsNotSetAside(t *testing.T) {
 	hang := failure.Finding{Name: named("unanswered:Fetch"), Checker: checkers.Sequences, Rank: failure.Hang}
 	seesOnce := func() *fakeServer {
 		s := withBaseline(t, bugsByPart{searchPart: {hang}}, nil)
@@ -61,7 +61,7 @@ func TestAHangThatEachShardSeesOnceIsNotRare(t *testing.T) {
 		return s
 	}
 	s := seesOnce()
-	s.wantComparisons(s.hunt(tenMinutes), "holds: unanswered:Fetch rare")
+	s.wantComparisons(s.hunt(tenMinutes), "holds: unanswered:Fetch set-aside")
 	s.wantComparisons(merged(t, tenMinutes, seesOnce(), seesOnce(), seesOnce(), seesOnce()), "inconclusive: unanswered:Fetch undecided")
 }
 

@@ -68,7 +68,7 @@ func hasName(findings []failure.Finding, name failure.Name) bool {
 }
 
 // isFailureAlready reports whether a stall needs no repeat, as the hunted build has shown the same
-// as a failure that is neither accepted nor rare.
+// as a failure that is neither accepted nor set aside.
 func (p *Plan) isFailureAlready(stall *failure.Finding) bool {
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
 		shown := f.Sought
@@ -77,7 +77,7 @@ func (p *Plan) isFailureAlready(stall *failure.Finding) bool {
 		if p.baseline == nil {
 			shown.KnownBug = ""
 		}
-		counts := f.isOnHuntedBuild() && f.standing.Accepted == "" && f.standing.Comparison != track.Rare
+		counts := f.isOnHuntedBuild() && f.standing.Accepted == "" && f.standing.Comparison != track.SetAside
 		return counts && observe.IsSameStall(&shown, stall)
 	})
 }
@@ -221,25 +221,6 @@ func (p *Plan) nextAlone() *Task {
 		}
 	}
 	return nil
-}
-
-// hardlyDelays reports whether the repeat of a stall may go before a comparison: it is far shorter,
-// both fit, and the machine is idle anyway. After the comparison there may be no time for it.
-func (p *Plan) hardlyDelays(alone, comparison *Task) bool {
-	bothFit := alone.needs+comparison.needs <= p.timeLeft()
-	return len(p.underWay) == 0 && 3*alone.needs <= comparison.needs && bothFit
-}
-
-// stallsWaitFor reports whether the repeat of a stall, which takes the whole machine, lets a part's
-// first run go first. Beside a baseline it does, unless it may decide the verdict, and could no
-// longer be made afterwards.
-func (p *Plan) stallsWaitFor(alone, first *Task) bool {
-	if p.baseline == nil || p.turns(p.part(first.Part)) > 0 {
-		return false
-	}
-	kept := p.keptForComparisons(p.part(alone.kind()), alone.needs)
-	fitsAfterwards := first.needs+alone.needs+kept <= p.timeLeft()
-	return fitsAfterwards || p.hasRegression()
 }
 
 // repeatOfStalled is the next run for a stalled one: first its repeat alone, and if that decides

@@ -18,7 +18,7 @@ type trackedFailure struct {
 	example track.Sighting
 	// canRepeat is false if the example's folder is gone.
 	canRepeat bool
-	trial     track.Trial // zero without a baseline
+	compared  comparison // zero without a baseline
 	standing  listing.Standing
 }
 
@@ -29,20 +29,18 @@ func (p *Plan) failures() []*trackedFailure {
 		return p.tracked
 	}
 	baseline := p.knownOfBaseline()
-	baseline.Files = p.baselineFiles
-	if !p.isBaselineProbed {
-		baseline.Files = "none" // no run has this digest, so none counts before the baseline's probe
-	}
 	p.tracked = []*trackedFailure{}
 	for _, record := range p.book.Records() {
-		p.tracked = append(p.tracked, p.assess(record, baseline))
+		if p.baseline == nil || record.Policy() != track.ByProbe { // else the suite has the probe's checks
+			p.tracked = append(p.tracked, p.assess(record, baseline))
+		}
 	}
 	return p.tracked
 }
 
 // assess works out how the hunted build stands to a failure: whether it has it, whether the
 // baseline has it too, and whether it is accepted.
-func (p *Plan) assess(record *track.Record, baseline track.Baseline) *trackedFailure {
+func (p *Plan) assess(record *track.Record, baseline baselineBugs) *trackedFailure {
 	var f *trackedFailure
 	if own := p.onHuntedBuild(record.Own); len(own) > 0 {
 		f = p.withOwnExample(record, own, baseline)
@@ -57,7 +55,7 @@ func (p *Plan) assess(record *track.Record, baseline track.Baseline) *trackedFai
 // withOwnExample assesses a failure that the hunted build has shown, with the best of that build's
 // sightings (own) as its example. The failure is accepted only if all of them are, as any one may
 // exceed the limits in known_failures.
-func (p *Plan) withOwnExample(record *track.Record, own []track.Sighting, baseline track.Baseline) *trackedFailure {
+func (p *Plan) withOwnExample(record *track.Record, own []track.Sighting, baseline baselineBugs) *trackedFailure {
 	var candidates []*trackedFailure
 	for _, seen := range slices.Backward(own) {
 		wasKept := seen.Folder != ""
@@ -81,13 +79,13 @@ func bestExampleFirst(a, b *trackedFailure) int {
 	wasKept := func(f *trackedFailure) bool { return f.example.Folder != "" }
 	isUnaccepted := func(f *trackedFailure) bool { return f.standing.Accepted == "" }
 	return cmp.Or(
-		trueFirst(a.trial.IsRegression(), b.trial.IsRegression()), // a proof must not be lost
+		trueFirst(a.compared.isRegression(), b.compared.isRegression()), // a proof must not be lost
 		trueFirst(a.canRepeat, b.canRepeat),
 		trueFirst(wasKept(a), wasKept(b)),           // its repeats count even if its folder is gone by now
 		trueFirst(isUnaccepted(a), isUnaccepted(b)), // it shows why the hunt fails
-		trueFirst(a.repeatsInExcerpt(), b.repeatsInExcerpt()),
-		cmp.Compare(a.trial.Doubt(), b.trial.Doubt()), // its repeats have come furthest
-		trueFirst(!a.example.Run.IsExcerpt, !b.example.Run.IsExcerpt),
+		trueFirst(a.compared.standing != track.SetAside, b.compared.standing != track.SetAside),
+		trueFirst(a.example.Run.IsExcerpt, b.example.Run.IsExcerpt), // it is the shorter test
+		cmp.Compare(len(b.compared.Here)+len(b.compared.Base), len(a.compared.Here)+len(a.compared.Base)),
 	)
 }
 
@@ -110,13 +108,13 @@ func (p *Plan) exampleOfEarlierBuild(record *track.Record) track.Sighting {
 
 // withExample is the failure as it stands if one sighting is its example: the one whose run is
 // repeated, and whose words are listed.
-func (p *Plan) withExample(record *track.Record, example track.Sighting, baseline track.Baseline) *trackedFailure {
+func (p *Plan) withExample(record *track.Record, example track.Sighting, baseline baselineBugs) *trackedFailure {
 	f := &trackedFailure{Record: record, example: example}
 	f.canRepeat = record.Policy() == track.ByProbe || p.hasFolder(example.Folder)
 	f.standing.Accepted = p.whoAccepts(&example)
 	if p.baseline != nil {
-		f.trial = record.Trial(&example, baseline, p.isAccepted)
-		f.standing.Comparison = f.trial.Comparison()
+		f.compared = p.compare(record, &example, baseline)
+		f.standing.Comparison = f.compared.standing
 	}
 	return f
 }
@@ -248,7 +246,7 @@ func (p *Plan) repeatsToday(f *trackedFailure, onBaseline bool) (today repeatsTo
 func (t *Task) looksFor(f *trackedFailure) bool {
 	switch {
 	case f.Policy() == track.ByProbe:
-		return t.kind() == probePart && t.Checks == nil
+		return t.Part == probePart
 	case t.Repeat == nil || t.Excerpt || t.Repeat.Folder != f.example.Folder:
 		return false
 	case f.Policy() == track.BySteps:

@@ -3,7 +3,6 @@ package hunt
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"soak/campaign/clusters"
@@ -33,14 +32,13 @@ type Task struct {
 	Repeat *failure.Finding `json:"repeat,omitempty"`
 	// Alone repeats a run that a busy machine has left undecided, with no other run beside it.
 	Alone bool `json:"alone,omitempty"`
-	// Like is the part whose run a comparison makes: the probe, the search, the default run or a
-	// repeat.
+	// Group is the pattern of the suite's tests that both builds get.
+	Group string `json:"group,omitempty"`
+	// Like is the part whose run a comparison makes.
 	Like       Part `json:"like,omitempty"`
 	OnBaseline bool `json:"on_baseline,omitempty"`
 	// Excerpt has a comparison look for its failure in a short part of the failed run.
 	Excerpt bool `json:"excerpt,omitempty"`
-	// Checks are the only ones that a comparison's probe makes; nil: all.
-	Checks []string `json:"checks,omitempty"`
 	// Reduction is what a reduced run leaves out of the default run.
 	Reduction reduction `json:"reduction,omitzero"`
 
@@ -48,10 +46,6 @@ type Task struct {
 	began time.Time
 	// repeatedSchedule is that of the run which a comparison repeats.
 	repeatedSchedule string
-	// isMinor says that a comparison can wait until each part has had a run.
-	isMinor bool
-	// isLongShot says that its failure needs many more tries; see trackedFailure.isLongShot.
-	isLongShot bool
 }
 
 // schedule names the load and the faults of the task's run; see failure.Scope.Schedule. It has the
@@ -70,9 +64,19 @@ func (t *Task) schedule() string {
 	}
 }
 
-// yieldsToStall reports whether a comparison matters less than a stall, which may hide an outage of
-// ordinary clients.
-func (t *Task) yieldsToStall() bool { return t.isMinor || t.isLongShot }
+// origin names a run that explores, and its copy on the baseline. It is "" for any other.
+func (t *Task) origin() string {
+	if t.Repeat != nil || t.surveys() {
+		return ""
+	}
+	return fmt.Sprint(t.kind(), " ", t.Seed)
+}
+
+// needsMachine reports whether no other run may be under way beside the task's.
+func (t *Task) needsMachine() bool { return t.Alone || t.Group != "" }
+
+// isOfPlanner reports whether the task is a step of its part's campaign, and no second run of one.
+func (t *Task) isOfPlanner() bool { return t.Step != nil && !t.Alone && !t.OnBaseline }
 
 // kind is the part whose run the task makes.
 func (t *Task) kind() Part { return cmp.Or(t.Like, t.Part) }
@@ -96,6 +100,8 @@ func (t *Task) Words() string {
 		return fmt.Sprintf("seed %d again, alone", t.Seed)
 	case t.Part == probePart:
 		return "all checks"
+	case t.Group != "":
+		return t.Group
 	case t.Part == reducedPart:
 		return t.Reduction.words()
 	case t.surveys():
@@ -114,9 +120,6 @@ func (t *Task) comparisonWords() string {
 	what := "the " + string(t.Like)
 	if t.Repeat != nil {
 		what = t.Repeat.Words()
-	}
-	if t.Checks != nil {
-		what = strings.Join(t.Checks, ", ")
 	}
 	if t.OnBaseline {
 		return what + " on the baseline"
@@ -149,6 +152,9 @@ type Outcome struct {
 	// Clean says that a repeat has come as far as the run that it follows, and has not shown what it
 	// was made for.
 	Clean bool `json:"clean,omitempty"`
+
+	// Suite is nil unless the task had a Group.
+	Suite *suiteResult `json:"suite,omitempty"`
 
 	// FurtherStalls are those that get no repeat, as other runs have shown them too.
 	FurtherStalls []failure.Finding `json:"further_stalls,omitempty"`

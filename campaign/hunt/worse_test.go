@@ -51,13 +51,13 @@ func TestEachVersionOfACheckKeepsItsOwnHarm(t *testing.T) {
 	}
 	s := withBaseline(t, findings(wrong(clientharm.Data, 4, 5)), findings(wrong(clientharm.Failure, 4), wrong(clientharm.Data, 5)))
 	r := s.hunt(tenMinutes)
-	s.wantComparisons(r, "violated: probe:fetch new, probe:fetch old")
+	s.wantComparisons(r, "violated: probe:fetch new")
 	if versions := r.Failures[0].Versions; !slices.Equal(versions, []int16{4}) {
 		t.Errorf("the regression is in the versions %v", versions)
 	}
 }
 
-func TestAHangThatNoValidRunHasRepeatedIsNotRare(t *testing.T) {
+func TestAHangThatNoValidRunHasRepeatedIsNotSetAside(t *testing.T) {
 	hang := failure.Finding{Name: named("transaction-hangs"), Checker: checkers.TxnHanging, Rank: failure.Hang}
 	old := bugsByPart{defaultPart: {lossAfter("kill")}}
 	s, hasShown := withBaseline(t, old, old), false
@@ -123,32 +123,6 @@ func TestARunThatTheJournalLacksCountsForItsOwnBuild(t *testing.T) {
 	if r := s.hunt(time.Hour); r.Verdict != listing.Holds {
 		t.Errorf("the good build: %s", statuses(r))
 	}
-}
-
-func TestABaselineThatHasChangedBehindALauncherExcusesNothing(t *testing.T) {
-	bugs := bugsByPart{probePart: {wrongFetch}, searchPart: {wrongError}}
-	s := withBaseline(t, bugs, bugs)
-	s.wantComparisons(s.hunt(tenMinutes), "holds: probe:fetch old, wrong-error:Produce old")
-	s.build, s.baselineBugs = "second", nil
-	s.wantComparisons(s.hunt(tenMinutes), "violated: probe:fetch new, wrong-error:Produce new")
-}
-
-func TestADefectThatTripsOneCheckOrAnotherIsNotRare(t *testing.T) {
-	under := func(check string) []failure.Finding {
-		return []failure.Finding{{Name: failure.OfCheck(check), Rank: failure.Hang, Facts: failure.Facts{Request: "Fetch", Field: "HighWatermark"}}}
-	}
-	s, probes := withBaseline(t, nil, nil), 0
-	s.change = func(task *Task, o *Outcome) {
-		if task.kind() != probePart {
-			return
-		}
-		o.Judged.Checks = map[string][]int16{"fenced": nil, "commit": nil}
-		if !task.OnBaseline {
-			probes++
-			o.Findings = [][]failure.Finding{under("fenced"), under("commit"), nil, under("commit")}[min(probes-1, 2+probes%2)]
-		}
-	}
-	s.wantComparisons(s.hunt(time.Hour), "violated: probe:commit new, probe:fenced new")
 }
 
 func TestTheHistoryCallsOnlyTheRepeatedCauseOfALossGone(t *testing.T) {

@@ -40,6 +40,17 @@ func Prepare(ctx context.Context, r launch.Request, say func(format string, args
 	if err := setup.Place(ctx); err != nil {
 		return nil, err
 	}
+	var sums launch.Digests
+	if setup.Options(0).Server != nil && setup.File != nil {
+		if sums, err = setup.Digests(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return BuildOf(r, setup, sums), nil
+}
+
+// BuildOf is Prepare for a request that is placed already.
+func BuildOf(r launch.Request, setup *launch.Setup, sums launch.Digests) *Build {
 	r.Profile, r.File, r.Driver = setup.Profile, setup.File, setup.Driver
 	if r.Release == "" { // a release names its image itself
 		r.Image = setup.Image
@@ -47,14 +58,10 @@ func Prepare(ctx context.Context, r launch.Request, say func(format string, args
 	b := &Build{Name: "the reference broker", request: r, profile: servers.Profile{SideBySide: true}}
 	nodes := ""
 	if server := setup.Options(0).Server; server != nil && r.File != nil {
-		sums, err := setup.Digests(ctx)
-		if err != nil {
-			return nil, err
-		}
 		b.Name, b.profile, nodes = cmp.Or(server.Software, server.Name), *server, builds.Identity(setup, sums)
 	}
-	b.identity = shard.Sum(nodes, r.Driver, strings.Join(r.Bugs, " "), runspec.OwnChecksum())
-	return b, nil
+	b.identity = shard.Sum(nodes, r.Driver, r.Shape.Nodes, strings.Join(r.Bugs, " "), runspec.OwnChecksum())
+	return b
 }
 
 // Baseline prepares the build in which these values differ, as --baseline has them.
@@ -87,12 +94,13 @@ func (b *Build) states(f feature) *bool {
 // whyNotOffered is "" unless it is known without a run that the build cannot have a test.
 func (b *Build) whyNotOffered(t *Test) string {
 	p, stated := b.profile, b.states(t.needs)
+	nodes := cmp.Or(b.request.Shape.Nodes, p.Nodes, 3)
 	switch {
 	case t.kind == probeCheck && b.IsSimulated():
 		return "the probe needs real nodes"
 	case stated != nil && !*stated:
 		return "the profile says that the server has no " + string(t.needs)
-	case t.needsReplicas && (p.Replication == 1 || (p.Nodes > 0 && p.Nodes < 3)):
+	case t.needsReplicas && (p.Replication == 1 || nodes < 3):
 		return "it needs three nodes with replicas"
 	}
 	return ""

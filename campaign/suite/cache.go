@@ -14,6 +14,9 @@ import (
 // The cache has a file for each build, with the tries of each test by its digest. Only a survey of
 // that build writes it. So what one pull request has seen never enters the verdict of another.
 
+// CacheFolder is the name of the cache, below --out.
+const CacheFolder = "suite-cache"
+
 // cachedBuilds is how many the cache keeps. Each takes some megabytes.
 const cachedBuilds = 8
 

@@ -44,6 +44,9 @@ type Options struct {
 	Say func(format string, args ...any)
 }
 
+// ErrOnBaseline is in the chain of an error that the survey of the baseline has met.
+var ErrOnBaseline = errors.New("on the baseline")
+
 // gateRun is one call of Run.
 type gateRun struct {
 	Options
@@ -135,19 +138,23 @@ func (g *gateRun) loadBaseline(ctx context.Context) error {
 		t.Base = cached[t.Digest]
 	}
 	g.board.OtherBase = slices.Concat(slices.Collect(maps.Values(cached))...)
-	for isChanged := false; ; isChanged = true {
-		batches := g.batchesOf(g.Base, func(t *scoreboard.Test) bool { return scoreboard.NeedsRepeat(t.Base) })
-		if len(batches) == 0 && isChanged {
-			return g.remember(g.Base, func(t *scoreboard.Test) []failure.Try { return t.Base })
+	due := func() []batch {
+		return g.batchesOf(g.Base, func(t *scoreboard.Test) bool { return scoreboard.NeedsRepeat(t.Base) })
+	}
+	if len(due()) == 0 {
+		g.Say("the baseline's results come from the cache")
+	}
+	for batches := due(); len(batches) > 0; batches = due() {
+		err := g.tryAll(ctx, "baseline", batches)
+		unstored := g.remember(g.Base, func(t *scoreboard.Test) []failure.Try { return t.Base })
+		if err != nil {
+			return fmt.Errorf("%w: %w", ErrOnBaseline, err)
 		}
-		if len(batches) == 0 {
-			g.Say("the baseline's results come from the cache")
-			return nil
-		}
-		if err := g.tryAll(ctx, "baseline", batches); err != nil {
-			return fmt.Errorf("on the baseline: %w", err)
+		if unstored != nil {
+			return unstored
 		}
 	}
+	return nil
 }
 
 // loadStored refuses a gate that lacks a test, which could then judge nothing.

@@ -79,6 +79,16 @@ func BuiltIn() []Test {
 	return append(tests, faultTests()...)
 }
 
+// Groups are patterns that divide the built-in tests into parts of a few minutes. The first is the
+// probe.
+func Groups() []string {
+	groups := []string{path.Clean(probe.TestPrefix), path.Clean(search.TestPrefix)}
+	for _, l := range loads {
+		groups = append(groups, faultPrefix+l.name)
+	}
+	return groups
+}
+
 // ReadOwn returns a test for each scenario file in a folder, such as a finding of a hunt.
 func ReadOwn(dir string) ([]Test, error) {
 	entries, err := os.ReadDir(dir)

@@ -17,6 +17,7 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/internal/text/exitcode"
+	"soak/protocol/probe"
 	"soak/results/observe"
 	"soak/results/scoreboard"
 	"soak/results/words"
@@ -66,6 +67,15 @@ func (b batch) scenario() string {
 		return fmt.Sprintf(requestsScenario, "probe", "9s", list)
 	}
 	return fmt.Sprintf(requestsScenario, "sequences", "3s", list)
+}
+
+// ProbeScenario is that of a run with all checks of the probe.
+func ProbeScenario() string {
+	var all batch
+	for _, name := range probe.Tests() {
+		all.tests = append(all.tests, &Test{Name: name, kind: probeCheck})
+	}
+	return all.scenario()
 }
 
 // try returns an error if the run says nothing about its tests, even at a second attempt.

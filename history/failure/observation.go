@@ -36,9 +36,6 @@ type Scope struct {
 	Declined []string           `json:"declined,omitempty"`
 	// Watched are the checks that have a result only if something is amiss.
 	Watched []string `json:"watched,omitempty"`
-	// OldestVersions has the oldest version of each request that the server offers, and that a
-	// supported client may need.
-	OldestVersions map[string]int16 `json:"oldest_versions,omitempty"`
 
 	// Repeated is the folder of the run that a repeat has followed. Reached are that run's failures
 	// whose situation it has reached. Lacking is what they need, and this build does not offer.

@@ -130,9 +130,6 @@ func (s *Server) onlyNames() []string {
 	return strings.FieldsFunc(s.Only, func(r rune) bool { return r == ',' })
 }
 
-// RunsAlone reports whether a check can be made without all others.
-func RunsAlone(name string) bool { return CheckName(name) == nil && withBasis(name) != nil }
-
 // withBasis lists some checks and all that they build on. It is nil if all checks must run.
 func withBasis(chosen ...string) []string {
 	if len(chosen) == 0 {

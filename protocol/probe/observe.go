@@ -5,10 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"soak/history/failure"
-	"soak/internal/kafka/clientharm"
 )
 
 // Observe converts the report to an observation: a finding for each wrong result, the worst first,
@@ -20,7 +17,6 @@ func (r *Report) Observe() failure.Observation {
 	}
 	unexplained := 0 // counts the untested results that no finding accounts for
 	o.Judged.Checks = map[string][]int16{}
-	o.Judged.OldestVersions = r.oldestVersions()
 	for _, x := range r.Results {
 		switch x.Outcome {
 		case Works, Differs, Wrong:
@@ -49,19 +45,6 @@ func (r *Report) Observe() failure.Observation {
 		o.Gaps = []failure.Gap{{What: fmt.Sprintf("%d results were not tested; soak probe lists them", unexplained)}}
 	}
 	return o
-}
-
-// oldestVersions leaves out the versions that no supported client needs, so a server may drop
-// those.
-func (r *Report) oldestVersions() map[string]int16 {
-	oldest := map[string]int16{}
-	for key := range kmsg.Key(kmsg.MaxKey + 1) {
-		offered, isOffered := r.Requests[key.Name()]
-		if needed, isSent := clientharm.OldestNeeded(key); isOffered && isSent {
-			oldest[key.Name()] = max(offered[0], needed)
-		}
-	}
-	return oldest
 }
 
 // FindingOf converts a wrong result of the report to a finding. The finding also says whether the

@@ -11,40 +11,13 @@ import (
 )
 
 var sectionsOfComparisons = map[track.Comparison]Section{
-	track.Old: SectionOld, track.Regression: SectionWorse, track.InNewFeature: SectionNewFeature, track.Rare: SectionRare,
-}
-
-// mayStandUnder keeps a row from being listed under one that counts less for the verdict, and an
-// old row from looking new.
-func (f *Failure) mayStandUnder(cause *Failure) bool {
-	isOld, isCauseOld := f.Comparison == track.Old, cause.Comparison == track.Old
-	return isOld == isCauseOld && (cause.Fails() || !f.Fails())
+	track.Old: SectionOld, track.Regression: SectionWorse, track.InNewFeature: SectionNewFeature, track.SetAside: SectionSetAside,
 }
 
 // isBlocking reports whether the row is old, and has ended most runs of a part that a hunt needs.
 func (f *Failure) isBlocking() bool {
 	endsRuns := func(found Finding) bool { return found.EndsRuns }
 	return f.Section() == SectionOld && slices.ContainsFunc(f.findings(), endsRuns)
-}
-
-// nestUnderBlocker makes one row of an old failure that stops both builds. Each client sees such a
-// stop as another request that hangs, so the old hangs and stops go under the first blocking row.
-// The failures are sorted by harm.
-func nestUnderBlocker(failures []Failure) []Failure {
-	at := slices.IndexFunc(failures, func(f Failure) bool { return f.isBlocking() })
-	if at < 0 {
-		return failures
-	}
-	rows := []Failure{failures[at]}
-	for _, f := range slices.Delete(failures, at, at+1) {
-		isStuck := f.Rank == failure.Hang || f.Rank == failure.Stop
-		if f.isBlocking() || (f.Section() == SectionOld && isStuck && f.KnownBug == "") {
-			rows[0].MayFollow = append(rows[0].MayFollow, f)
-		} else {
-			rows = append(rows, f)
-		}
-	}
-	return rows
 }
 
 // blockerWords begin the verdict if an old failure stops both builds, and are "" otherwise.
@@ -72,7 +45,7 @@ func (r *Result) comparisonWords(counts map[Section]int) string {
 	if counts[SectionOld] > 0 {
 		clauses = append(clauses, r.oldWords(counts[SectionOld]))
 	}
-	add(SectionRare, "%s", "rare failure")
+	add(SectionSetAside, "%s set aside", "failure")
 	add(SectionBetter, "%s of the baseline fixed", "failure")
 	return strings.Join(append(clauses, countWords(counts)...), "; ")
 }
@@ -84,7 +57,7 @@ func (r *Result) oldWords(count int) string {
 	}
 	losses := 0
 	for _, f := range r.Failures {
-		losses += btoi(f.Section() == SectionOld && f.listedRank() == failure.Loss)
+		losses += btoi(f.Section() == SectionOld && f.Rank == failure.Loss)
 	}
 	switch losses {
 	case 0:

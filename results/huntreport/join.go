@@ -19,7 +19,7 @@ func (f *Finding) joins(other *Finding) bool {
 // standsApart is the finding's standing if that keeps it from the others, and "" otherwise.
 func (f *Finding) standsApart() Section {
 	standing := f.Section()
-	apart := []Section{SectionAccepted, SectionUndecided, SectionElsewhere, SectionOld, SectionRare, SectionBetter}
+	apart := []Section{SectionAccepted, SectionUndecided, SectionElsewhere, SectionOld, SectionSetAside, SectionBetter}
 	if slices.Contains(apart, standing) {
 		return standing
 	}

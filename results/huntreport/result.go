@@ -57,8 +57,7 @@ type Failure struct {
 	OwnRank failure.Rank `json:"own_rank,omitempty"` // of its first finding, if that is a lesser one
 	Heading Section      `json:"section,omitempty"`  // under which it is listed
 	Also    []Finding    `json:"also,omitempty"`     // the same defect under other names
-	// MayFollow are the failures whose evidence relies on the basic response that this one spoils, or
-	// the hangs beside an old failure that stops both builds.
+	// MayFollow are rows that an older release has listed under this one. Convert takes them out.
 	MayFollow []Failure `json:"may_follow,omitempty"`
 }
 
@@ -190,9 +189,6 @@ func (r *Result) AsPast() Past {
 func (r *Result) Findings() (all []Finding) {
 	for _, f := range r.Failures {
 		all = append(all, f.findings()...)
-		for _, follower := range f.MayFollow {
-			all = append(all, follower.findings()...)
-		}
 	}
 	return all
 }

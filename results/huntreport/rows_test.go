@@ -1,6 +1,7 @@
 package huntreport
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -8,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"soak/checkers"
 	"soak/history/failure"
 	"soak/results"
 	"soak/results/ledger"
@@ -173,43 +173,6 @@ func TestASummaryMentionsNobodyAndLinksNothing(t *testing.T) {
 	}
 }
 
-func TestWhatReliesOnABrokenBasicRequestStandsUnderIt(t *testing.T) {
-	basic := found("probe:acks-all", failure.WrongData, failure.Facts{Request: "Produce", Field: "BaseOffset"})
-	others := []Finding{
-		found("records-lost", failure.Loss, failure.Facts{}),
-		found("wrong-offset", failure.FailingRequest, failure.Facts{Request: "ListOffsets", Field: "Offset"}),
-		found("panic", failure.Crash, failure.Facts{Request: "Fetch"}),
-		found("configs", failure.Hang, failure.Facts{Request: "DescribeConfigs"}),
-	}
-	const apart = "records-lost probe:acks-all panic configs wrong-offset"
-	if got := titles(concluded(append(others, basic)...)); got != apart {
-		t.Errorf("only an old version is wrong: %s", got)
-	}
-	basic.NewestFails = true
-	r := concluded(append(others, basic)...)
-	if got := titles(r); got != "probe:acks-all panic configs" || len(r.Findings()) != 5 || !strings.Contains(r.Failures[0].FollowerWords(), "lost data") {
-		t.Errorf("%s%s", got, r.Failures[0].FollowerWords())
-	}
-	basic.Accepted = "ana"
-	if got := titles(concluded(append(others, basic)...)); got != "records-lost panic configs wrong-offset probe:acks-all" {
-		t.Errorf("the basic failure is accepted: %s", got)
-	}
-}
-
-func TestAFalseFieldThatTheProbeTrustsTakesTheChecksThatItBreaks(t *testing.T) {
-	field := found("wrong-value", failure.FailingRequest, failure.Facts{Request: "Produce", Field: "BaseOffset"})
-	field.Checker, field.Parts = checkers.Sequences, []string{"search"}
-	lost := found("records-lost", failure.Loss, failure.Facts{})
-	if got := titles(concluded(field, lost)); got != "records-lost wrong-value" {
-		t.Errorf("plain writes and reads work: %s", got)
-	}
-	fetch := found("probe:fetch", failure.WrongData, failure.Facts{Request: "Fetch", Field: "Records"})
-	fetch.NewestFails = true
-	if r := concluded(field, lost, fetch); titles(r) != "wrong-value" || len(r.Failures[0].MayFollow) != 2 {
-		t.Errorf("the probe blames Fetch: %s", titles(r))
-	}
-}
-
 func TestAnUntriedLossIsInViewAndItsNewNameIsNotNew(t *testing.T) {
 	facts := failure.Facts{Request: "Fetch", Got: "OFFSET_OUT_OF_RANGE"}
 	old := found("old", failure.Loss, facts)
@@ -219,5 +182,20 @@ func TestAnUntriedLossIsInViewAndItsNewNameIsNotNew(t *testing.T) {
 	}
 	if r := concluded(old, found("new", failure.Loss, facts)); r.Sentence != "no new failure, 1 still open" {
 		t.Error(r.Sentence)
+	}
+}
+
+func TestAnOlderResultsNestedAndRareRowsAreOrdinaryOnes(t *testing.T) {
+	const stored = `{"failures": [
+		{"id": "a", "comparison": "new", "section": "new, as the baseline does not have them", "may_follow": [{"id": "b", "comparison": "new"}]},
+		{"id": "c", "comparison": "rare", "section": "rare, as they repeat on neither build"}]}`
+	var r Result
+	if err := json.Unmarshal([]byte(stored), &r); err != nil {
+		t.Fatal(err)
+	}
+	r.Convert()
+	sections := r.Sections()
+	if titles(&r) != "a b c" || len(sections) != 2 || sections[1].Section != SectionSetAside || r.Failures[2].Fails() {
+		t.Errorf("the rows are %s, in %+v", titles(&r), sections)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"soak/history/failure"
 	"soak/results/listing"
 	"soak/results/track"
 )
@@ -40,7 +39,7 @@ const (
 	SectionUncompared Section = "not yet shown to be old or new"
 	SectionBetter     Section = "fixed since the baseline"
 	SectionOld        Section = "old, as the baseline has them too"
-	SectionRare       Section = "rare, as they repeat on neither build"
+	SectionSetAside   Section = "set aside, as they repeat on neither build"
 )
 
 // SectionBlocking is the heading of an old failure that keeps the hunt from testing either build.
@@ -54,7 +53,7 @@ var standings = []Section{
 var headings = []Section{
 	SectionBlocking, SectionWorse, SectionNewFeature, SectionUncompared, SectionBetter,
 	SectionGone, SectionFading, SectionChanged, SectionOrdinary, SectionUndecided, SectionUnsure, SectionUntried,
-	SectionOdd, SectionOld, SectionRare, SectionElsewhere, SectionAccepted,
+	SectionOdd, SectionOld, SectionSetAside, SectionElsewhere, SectionAccepted,
 }
 
 // NotTried is the Progress of a finding that this hunt has not repeated.
@@ -71,7 +70,7 @@ func (f *Finding) Section() Section {
 		return SectionElsewhere
 	case f.Accepted != "":
 		return SectionAccepted
-	case f.Presence == track.Unsure && f.Comparison != track.Old && f.Comparison != track.Rare:
+	case f.Presence == track.Unsure && f.Comparison != track.Old && f.Comparison != track.SetAside:
 		return SectionUnsure
 	case f.Presence == track.Stall && f.Comparison != track.Old:
 		return SectionUndecided
@@ -98,15 +97,6 @@ func (f *Failure) isOdd() bool {
 	return !slices.ContainsFunc(f.findings(), func(found Finding) bool { return !found.IsOdd() })
 }
 
-// listedRank also counts what may follow from the failure, so that no loss is listed late.
-func (f *Failure) listedRank() failure.Rank {
-	rank := f.Rank
-	for _, follower := range f.MayFollow {
-		rank = max(rank, follower.Rank)
-	}
-	return rank
-}
-
 func (r *Result) headingOf(f *Failure) Section {
 	isClean := func(found Finding) bool { return found.Clean > 0 || found.Presence == track.Gone }
 	switch standing := f.Section(); {
@@ -130,15 +120,13 @@ func (r *Result) headingOf(f *Failure) Section {
 
 // list puts the failures into the order of every form.
 func (r *Result) list(failures []Failure) []Failure {
-	slices.SortStableFunc(failures, func(a, b Failure) int { return cmp.Compare(b.Rank, a.Rank) })
-	failures = nestFollowers(nestUnderBlocker(failures))
 	for i := range failures {
 		failures[i].Heading = r.headingOf(&failures[i])
 	}
 	slices.SortStableFunc(failures, func(a, b Failure) int {
 		byHeading := cmp.Compare(slices.Index(headings, a.Heading), slices.Index(headings, b.Heading))
 		knownLast := cmp.Compare(btoi(a.KnownBug != ""), btoi(b.KnownBug != ""))
-		return cmp.Or(byHeading, cmp.Compare(b.listedRank(), a.listedRank()), knownLast)
+		return cmp.Or(byHeading, cmp.Compare(b.Rank, a.Rank), knownLast)
 	})
 	return failures
 }
@@ -151,7 +139,7 @@ type Listed struct {
 
 // IsFolded reports whether a reader opens the section only on request.
 func (l Listed) IsFolded() bool {
-	return slices.Contains([]Section{SectionOdd, SectionOld, SectionRare, SectionElsewhere, SectionAccepted}, l.Section)
+	return slices.Contains([]Section{SectionOdd, SectionOld, SectionSetAside, SectionElsewhere, SectionAccepted}, l.Section)
 }
 
 // Sections are those that have a failure, in their order.

@@ -18,7 +18,7 @@ var standingWords = []struct {
 	{SectionNew, "is new"}, {SectionWorse, "is new against the baseline"}, {SectionNewFeature, "is in a feature that the baseline lacks"},
 	{SectionOpen, "is still open"}, {SectionKnown, "matched a known bug of Kafka"}, {SectionUncompared, "is not yet shown to be old or new"},
 	{SectionUndecided, "is undecided"}, {SectionUnsure, "is not yet shown to be gone"}, {SectionOld, "is on the baseline too"},
-	{SectionRare, "is rare"}, {SectionElsewhere, "occurred only with other settings"}, {SectionAccepted, "is accepted"},
+	{SectionSetAside, "is set aside"}, {SectionElsewhere, "occurred only with other settings"}, {SectionAccepted, "is accepted"},
 	{SectionBetter, "is fixed since the baseline"}, {SectionGone, "is gone"},
 }
 
@@ -30,7 +30,7 @@ func (r *Result) Short() narrate.Summary {
 	var harms []failure.Rank
 	for _, f := range r.Failures {
 		if f.Presence != track.Gone && f.Presence != track.Elsewhere {
-			harms = append(harms, f.listedRank())
+			harms = append(harms, f.Rank)
 		}
 	}
 	s := narrate.Series(r.Verdict, r.Head(), r.headline(), harms)

@@ -18,6 +18,7 @@ import (
 	"soak/results"
 	"soak/results/listing"
 	"soak/results/observe"
+	"soak/results/track"
 )
 
 // Stored is the last hunt that has run in a folder.
@@ -41,16 +42,20 @@ func Read(dir string) (*Stored, error) {
 }
 
 // Convert completes a result that was read from JSON, of any release.
-func (r *Result) Convert() { convertRows(r.Failures) }
+func (r *Result) Convert() { r.Failures = convertRows(r.Failures) }
 
 // convertRows completes the rows of a stored result. Older releases have stored a harm instead of
-// each rank, and a special number for "any version".
-func convertRows(rows []Failure) {
-	const olderAnyVersion = -1
+// each rank, a special number for "any version", "rare" for "set aside", and rows under rows.
+func convertRows(rows []Failure) []Failure {
+	const olderAnyVersion, olderSetAside = -1, "rare"
+	converted := []Failure{}
 	convert := func(f *Finding) {
 		f.Rank = observe.StoredRank(f.Rank, f.Harm)
 		if slices.Contains(f.Versions, olderAnyVersion) {
 			f.Versions, f.AnyVersion = nil, true
+		}
+		if f.Comparison == olderSetAside {
+			f.Comparison = track.SetAside
 		}
 	}
 	for i := range rows {
@@ -62,8 +67,17 @@ func convertRows(rows []Failure) {
 		for k := range row.Also {
 			convert(&row.Also[k])
 		}
-		convertRows(row.MayFollow)
+		if row.Section() == SectionSetAside {
+			row.Heading = SectionSetAside
+		}
+		followers := convertRows(row.MayFollow)
+		for k := range followers {
+			followers[k].Heading = row.Heading
+		}
+		row.MayFollow = nil
+		converted = append(append(converted, *row), followers...)
 	}
+	return converted
 }
 
 // List returns the readable hunts under parent, the newest first. It goes by their own times,
@@ -85,7 +99,7 @@ func (s *Stored) Ended() time.Time {
 }
 
 // FirstRun names the first run folder that these rows have, and the failure in it. Both are "" if
-// they have none, as the probe makes no folder.
+// they have none.
 func FirstRun(rows []Failure) (folder, id string) {
 	for _, row := range rows {
 		for _, f := range row.findings() {

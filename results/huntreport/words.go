@@ -89,14 +89,6 @@ func (f *Failure) Tag() string {
 	return ""
 }
 
-// FollowerWords continue the headline; they are "" if no failure may follow from this one.
-func (f *Failure) FollowerWords() string {
-	if len(f.MayFollow) == 0 {
-		return ""
-	}
-	return fmt.Sprintf(" (%d more may follow from it, at worst %s)", len(f.MayFollow), f.MayFollow[0].HarmWords())
-}
-
 // Exchange is one request that shows the failure, and its response. It takes them from another
 // finding of the failure if the first has none.
 func (f *Failure) Exchange() (lines []string) {

@@ -106,9 +106,6 @@ func (r *Result) junit() ([]byte, error) {
 func (f *Failure) details() []string {
 	lines := []string{f.HarmWords() + ": " + f.Headline(), f.Remarks()}
 	lines = append(lines, f.Exchange()...)
-	for _, follower := range f.MayFollow {
-		lines = append(lines, "may follow from it: "+follower.ID+": "+follower.Headline())
-	}
 	return append(lines, f.Reproduce)
 }
 
@@ -165,7 +162,7 @@ func (l Listed) writeMarkdown(b *bytes.Buffer) {
 	}
 	fmt.Fprint(b, "\n| harm | failure | name | |\n|---|---|---|---|\n")
 	for _, f := range l.Failures {
-		fmt.Fprintf(b, "| %s | %s | %s | %s |\n", f.HarmWords(), text(f.Headline()+f.FollowerWords()), text(f.ID), text(f.Tag()))
+		fmt.Fprintf(b, "| %s | %s | %s | %s |\n", f.HarmWords(), text(f.Headline()), text(f.ID), text(f.Tag()))
 	}
 }
 
@@ -208,7 +205,7 @@ func (f *Failure) sightings() (all []ledger.Sighting) {
 			continue
 		}
 		s := ledger.SightingOf(&found.Finding)
-		s.Rank, s.Odd = f.listedRank(), f.isOdd()
+		s.Rank, s.Odd = f.Rank, f.isOdd()
 		s.Also = strings.Join(otherIDs, " ")
 		// The history has a whole hunt as one run, so each run that has shown it is one violation.
 		s.Violations = int64(runs)
@@ -217,12 +214,11 @@ func (f *Failure) sightings() (all []ledger.Sighting) {
 	return all
 }
 
-// runsAndOtherIDs sums up the findings of a row, and of the rows that may follow from it. runs is
-// the most runs that have shown any one of them, not counting unconfirmed stalls. otherIDs are
-// those that differ from the row's ID, and are not gone.
+// runsAndOtherIDs sums up the findings of a row. runs is the most runs that have shown any one of
+// them, not counting unconfirmed stalls. otherIDs are those that differ from the row's ID, and are
+// not gone.
 func (f *Failure) runsAndOtherIDs() (runs int, otherIDs []string) {
-	row := Result{Failures: []Failure{*f}}
-	for _, found := range row.Findings() {
+	for _, found := range f.findings() {
 		if found.Presence != track.Stall {
 			runs = max(runs, found.Runs)
 		}

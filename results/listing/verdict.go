@@ -56,7 +56,7 @@ type Standing struct {
 // series inconclusive.
 func (s Standing) Verdict() Verdict {
 	isAbsent := s.Presence == track.Gone || s.Presence == track.Elsewhere
-	isNoWorse := s.Comparison == track.Old || s.Comparison == track.Rare
+	isNoWorse := s.Comparison == track.Old || s.Comparison == track.SetAside
 	switch {
 	case isAbsent, isNoWorse, s.Accepted != "":
 		return Holds

@@ -8,7 +8,7 @@ import (
 )
 
 func TestNoExcusedFailureClosesAGap(t *testing.T) {
-	excused := []Standing{{Accepted: "ana"}, {Comparison: track.Old}, {Comparison: track.Rare}, {Presence: track.Gone}}
+	excused := []Standing{{Accepted: "ana"}, {Comparison: track.Old}, {Comparison: track.SetAside}, {Presence: track.Gone}}
 	gap, breakdown := []failure.Gap{{What: "too few faults"}}, []failure.Gap{{OfHarness: true}}
 	for name, c := range map[string]struct {
 		findings []Standing

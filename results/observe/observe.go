@@ -44,6 +44,9 @@ func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) f
 	for _, f := range r.Failures() {
 		o.Findings = append(o.Findings, findingsOf(faults, r, &f)...)
 	}
+	if run.Search != nil && run.Search.Probe != nil {
+		o = withProbe(o, run.Search.Probe, r)
+	}
 	if faults.dir == "" {
 		return o
 	}
@@ -52,6 +55,16 @@ func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) f
 		for i := range findings {
 			findings[i].Folder = o.Folder
 		}
+	}
+	return o
+}
+
+// withProbe takes what a run's probe has observed itself, which tells the versions of a check apart.
+func withProbe(o failure.Observation, probe *failure.Observation, r *checkers.Report) failure.Observation {
+	others := slices.DeleteFunc(o.Findings, func(f failure.Finding) bool { return f.Check() != "" })
+	o.Findings, o.Judged, o.Gaps = slices.Concat(probe.Findings, others), probe.Judged, slices.Clone(probe.Gaps)
+	if r.HarnessError != "" {
+		o.Gaps = append(o.Gaps, failure.Gap{What: words.Shorten(r.HarnessError, sentenceLength)})
 	}
 	return o
 }

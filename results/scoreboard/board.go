@@ -170,7 +170,7 @@ func (b *Board) Decide() {
 	switch {
 	case b.IsRed():
 		b.Verdict = listing.Violated
-	case b.whyInconclusive() != "":
+	case b.WhyInconclusive() != "":
 		b.Verdict = listing.Inconclusive
 	default:
 		b.Verdict = listing.Holds
@@ -180,8 +180,8 @@ func (b *Board) Decide() {
 // IsRed reports whether some test fails the gate.
 func (b *Board) IsRed() bool { return b.count(Fails, Worse) > 0 }
 
-// whyInconclusive is "" if the tests that have judged the build are all that could.
-func (b *Board) whyInconclusive() string {
+// WhyInconclusive is "" if the tests that have judged the build are all that could.
+func (b *Board) WhyInconclusive() string {
 	switch {
 	case b.Cut != "":
 		return b.Cut
@@ -189,7 +189,7 @@ func (b *Board) whyInconclusive() string {
 		return plural(b.count(NotRun, Unconfirmed), "test") + " could not be run, or not be confirmed"
 	case b.count(Undecided) > 0:
 		return plural(b.count(Undecided), "test") + " had no verdict"
-	case b.judged() == 0:
+	case b.Judged() == 0:
 		return "no test could judge this build"
 	}
 	if group := b.spoiltGroup(); group != "" {
@@ -230,7 +230,27 @@ func (b *Board) count(standings ...Standing) int {
 	return count
 }
 
-func (b *Board) judged() int { return b.count(Passes, Fails, Same, Fixed, Worse, Accepted) }
+// Judged counts the tests that say something about the tested build.
+func (b *Board) Judged() int { return b.count(Passes, Fails, Same, Fixed, Worse, Accepted) }
+
+// Offered counts the tests for which the server has all that they need.
+func (b *Board) Offered() int { return len(b.Tests) - b.count(NotOffered) }
+
+// FailuresOfBase has each failure of the baseline once, with its greatest damage.
+func (b *Board) FailuresOfBase() []failure.Finding {
+	var all []failure.Finding
+	for _, t := range b.Tests {
+		for _, s := range symptomsOf(t.Base) {
+			at := slices.IndexFunc(all, func(f failure.Finding) bool { return f.Name == s.Name && f.Rank == s.Rank })
+			if s.Folder = ""; at >= 0 {
+				all[at].Widen(&s.Finding)
+			} else if s.IsHarmful() {
+				all = append(all, s.Finding)
+			}
+		}
+	}
+	return all
+}
 
 // Unaccepted is what has kept the gate from passing, for `soak accept`.
 func (b *Board) Unaccepted() failure.Observation {

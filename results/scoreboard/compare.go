@@ -12,9 +12,10 @@ import (
 // shown it. News is red once it has repeated, while the baseline stayed without it in turn.
 
 const (
-	// A young server has dozens of symptoms that come and go. For one that comes every second time,
-	// four sightings against five tries without it happen by chance about once in 200 gates.
-	sightingsToConfirm = 4
+	// SightingsToConfirm make news red. A young server has dozens of symptoms that come and go. For
+	// one that comes every second time, four sightings against five tries without it happen by chance
+	// about once in 200 gates.
+	SightingsToConfirm = 4
 	// missesToSetAside tries without the news end its confirmation.
 	missesToSetAside = 2
 	// muchMoreDamage is the factor by which a loss must grow to be news.
@@ -27,6 +28,13 @@ type comparison struct {
 	accepted    Acceptance
 	harmsInArea []failure.Rank // of the baseline, in any test
 	base        []failure.Try  // those of Test.Base that count
+}
+
+// Compare gives a test that is on no board its standing and its next try. harmsOfBase are those
+// that the baseline has done in the test's area.
+func (t *Test) Compare(harmsOfBase []failure.Rank) {
+	c := comparison{Test: t, canTryBase: true, harmsInArea: harmsOfBase}
+	c.judge()
 }
 
 // comparableBase leaves out the baseline's tries that a busy machine has delayed, if it has spared
@@ -64,7 +72,7 @@ func (c *comparison) judge() {
 	open := c.accept(c.accepted)
 	switch {
 	case slices.ContainsFunc(open, func(e Evidence) bool { return c.isNewHarmToData(&e.Symptom) }):
-		c.confirmOnBase(sightingsToConfirm)
+		c.confirmOnBase(SightingsToConfirm)
 	case len(open) > 0:
 		c.confirm(mostSeen(open, c.Tries, newsOf))
 	case len(c.Evidence) > 0:
@@ -81,10 +89,10 @@ func (c *comparison) judge() {
 func (c *comparison) confirm(news Evidence) {
 	misses := len(c.Tries) - news.Seen
 	switch {
-	case news.Seen >= sightingsToConfirm && !c.canTryBase && news.mayBeOfMachine():
+	case news.Seen >= SightingsToConfirm && !c.canTryBase && news.mayBeOfMachine():
 		c.Standing, c.Why = Unconfirmed, "the machine was busy in each try, and a stored baseline cannot be tried beside it"
-	case news.Seen >= sightingsToConfirm:
-		c.confirmOnBase(sightingsToConfirm + 1)
+	case news.Seen >= SightingsToConfirm:
+		c.confirmOnBase(SightingsToConfirm + 1)
 	case misses >= missesToSetAside+news.Seen/2:
 		c.Standing = SetAside
 		c.Why = fmt.Sprintf("it differed from the baseline in only %d of %d tries", news.Seen, len(c.Tries))

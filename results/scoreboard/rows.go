@@ -15,7 +15,8 @@ import (
 // Section is some rows under a heading.
 type Section struct {
 	Title    string
-	IsFolded bool // it does not fail the gate
+	Standing Standing // of its tests
+	IsFolded bool     // it does not fail the gate
 	Rows     []*Row
 }
 
@@ -25,21 +26,29 @@ type Row struct {
 	Tests   []string
 	Count   string // how often each build has shown it
 	Command string // that runs the first test
+	// IsNewFeature says that the baseline does not offer what the first test needs.
+	IsNewFeature bool
 
 	hasBaseline bool
 }
 
 // Sections returns those that have rows, the most urgent first.
 func (b *Board) Sections() []Section {
+	ofBuild := func(t *Test) []Evidence { return harmfulOf(t.Tries) }
+	section := func(title string, standing Standing, evidenceOf func(*Test) []Evidence) Section {
+		failsGate := standing.isRed() || standing == Unconfirmed || standing == Undecided
+		return Section{Title: title, Standing: standing, IsFolded: !failsGate, Rows: b.rowsOf(standing, evidenceOf)}
+	}
 	all := []Section{
-		{Title: "Worse than the baseline", Rows: b.rowsOf(Worse, unaccepted)},
-		{Title: "Failures", Rows: b.rowsOf(Fails, unaccepted)},
-		{Title: "Seen, but not confirmed", Rows: b.rowsOf(Unconfirmed, unaccepted)},
-		{Title: "Undecided", Rows: b.rowsOf(Undecided, unaccepted)},
-		{Title: "Set aside, as they did not repeat", IsFolded: true, Rows: b.rowsOf(SetAside, unaccepted)},
-		{Title: "Fixed", IsFolded: true, Rows: b.rowsOf(Fixed, func(t *Test) []Evidence { return harmfulOf(t.Base) })},
-		{Title: "Accepted", IsFolded: true, Rows: b.rowsOf(Accepted, func(t *Test) []Evidence { return t.Evidence })},
-		{Title: "Old failures", IsFolded: true, Rows: b.rowsOf(Same, func(t *Test) []Evidence { return harmfulOf(t.Tries) })},
+		section("Worse than the baseline", Worse, unaccepted),
+		section("Failures", Fails, unaccepted),
+		section("Seen, but not confirmed", Unconfirmed, unaccepted),
+		section("Undecided", Undecided, unaccepted),
+		section("Set aside, as they did not repeat", SetAside, unaccepted),
+		section("Failures where the baseline has no verdict", Blind, ofBuild),
+		section("Fixed", Fixed, func(t *Test) []Evidence { return harmfulOf(t.Base) }),
+		section("Accepted", Accepted, func(t *Test) []Evidence { return t.Evidence }),
+		section("Old failures", Same, ofBuild),
 	}
 	return slices.DeleteFunc(all, func(s Section) bool { return len(s.Rows) == 0 })
 }
@@ -92,6 +101,9 @@ func (b *Board) rowOf(t *Test, e Evidence) *Row {
 		row.Count = "it has shown only on the baseline"
 	case Same:
 		row.Count = "it has shown on both builds"
+	case Blind:
+		row.Count = t.Why
+		row.IsNewFeature = t.Base[0].Outcome == failure.Unsupported
 	default:
 		row.Count = fmt.Sprintf("it has shown in %d of %s", e.Seen, tries(len(t.Tries)))
 		if row.hasBaseline = b.Baseline != ""; row.hasBaseline {

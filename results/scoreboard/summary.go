@@ -32,7 +32,7 @@ func (b *Board) Short() narrate.Summary {
 		s.Add(narrate.Harm, "also", plural(more, "further failure")+"; the report has all.")
 	}
 	if b.IsRed() {
-		s.Add(narrate.Limit, "not all", b.whyInconclusive())
+		s.Add(narrate.Limit, "not all", b.WhyInconclusive())
 	}
 	s.Add(narrate.Caveat, "not judged", b.unjudgedWords())
 	if b.Baseline != "" {
@@ -45,13 +45,13 @@ func (b *Board) Short() narrate.Summary {
 func (b *Board) headline() string {
 	text := b.score()
 	if b.Baseline != "" {
-		text = fmt.Sprintf("%d of %s could judge the change.", b.judged(), plural(len(b.Tests)-b.count(NotOffered), "test"))
+		text = fmt.Sprintf("%d of %s could judge the change.", b.Judged(), plural(b.Offered(), "test"))
 	}
 	switch {
 	case b.count(Worse) > 0:
 		text = fmt.Sprintf("This build is worse than %s in %s. %s", b.Baseline, plural(b.count(Worse), "test"), text)
 	case b.Verdict == listing.Inconclusive:
-		why := b.whyInconclusive()
+		why := b.WhyInconclusive()
 		text = strings.ToUpper(why[:1]) + why[1:] + ". " + text
 	case b.Baseline != "":
 		text = "This build is no worse than " + b.Baseline + ". " + text
@@ -71,7 +71,7 @@ func (b *Board) score() string {
 	for _, area := range b.Areas() {
 		passed += area.Passed
 	}
-	text := fmt.Sprintf("%s passes %d of %s", b.Server, passed, plural(len(b.Tests)-b.count(NotOffered), "test"))
+	text := fmt.Sprintf("%s passes %d of %s", b.Server, passed, plural(b.Offered(), "test"))
 	if fixed := b.count(Fixed); fixed > 0 {
 		text += fmt.Sprintf(", of which the baseline did not pass %d", fixed)
 	}

@@ -18,16 +18,16 @@ type Entry struct {
 	Files string
 	// Source names the kind of run.
 	Source string
+	// Origin names a run that has explored, and its copy on a baseline. It is "" for a repeat.
+	Origin string
 	// IsSearch says that the run has generated sequences of requests. IsWhole says that it had its
 	// full length, and a verdict.
 	IsSearch, IsWhole bool
 	// IsComparison says that the run was made for the failure's rate. It may be only a part of the
 	// failed run, so it does not show that the failure is gone.
 	IsComparison bool
-	// IsExcerpt says that the run had only a part of a failed run's schedule, or of the probe.
+	// IsExcerpt says that the run had only a part of a failed run's schedule.
 	IsExcerpt bool
-	// OnlyChecks are those that a part of the probe was asked to make.
-	OnlyChecks []string
 	// Steps names the failure whose steps a repeat has sent. It is zero for any other run.
 	Steps failure.Name
 }
@@ -210,13 +210,11 @@ func PolicyOf(f *failure.Finding) Policy {
 	return BySchedule
 }
 
-// Repeats lists the repeats, on any build, of the run in a folder. A check of the probe has no
-// folder: every probe repeats it.
+// Repeats lists the repeats, on any build, of the run in a folder. Every probe repeats each check,
+// whatever its folder.
 func (r *Record) Repeats(folder string) []*Entry {
 	if r.Policy() == ByProbe {
-		// A probe of other checks may report this one, but only if it fails. That would inflate its rate.
-		isOfOthers := func(e *Entry) bool { return e.OnlyChecks != nil && !slices.Contains(e.OnlyChecks, r.Sought.Check()) }
-		return slices.DeleteFunc(slices.Clone(r.index.probes), isOfOthers)
+		return r.index.probes
 	}
 	// A search's folder has several failures, and a repeat sends the steps of only one.
 	hasOtherSteps := func(e *Entry) bool { return e.Steps != failure.Name{} && e.Steps != r.Sought.Name }
@@ -240,11 +238,6 @@ func (r *Record) runsLike(example *Sighting) []*Entry {
 
 // IsShownBy reports whether a build has ever shown the failure.
 func (r *Record) IsShownBy(build string) bool { return hasBuild(r.Sightings, build) }
-
-// ShowsInExcerptOn reports whether a build has shown the failure in an excerpt.
-func (r *Record) ShowsInExcerptOn(build string) bool {
-	return slices.ContainsFunc(r.Sightings, func(s Sighting) bool { return s.Run.Build == build && s.Run.IsExcerpt })
-}
 
 // IsOutdoneOn reports whether a build has shown the failure only with more harm, or under another
 // name. That form has a record of its own, so this one need not be listed or repeated.

@@ -1,7 +1,6 @@
 package track
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -59,32 +58,6 @@ func TestAFailureIsGoneAfterExactlyItsCleanRepeats(t *testing.T) {
 	}
 }
 
-func TestAComparisonNeedsExactlyItsRepeats(t *testing.T) {
-	for _, c := range []struct {
-		finding failure.Finding
-		repeats bool
-		want    Comparison
-		after   int // on each build
-	}{
-		{ofProbe, true, Regression, 4}, {ofSteps, true, Regression, 4}, {ofFaults, true, Regression, 3}, {ofFaults, false, Rare, 3},
-	} {
-		book := bookWith(c.finding)
-		comparison := func() Comparison {
-			record := book.Records()[0]
-			trial := record.Trial(&record.Own[0], Baseline{Files: "files of "}, func(*Sighting) bool { return false })
-			return trial.Comparison()
-		}
-		pairs := 0
-		for ; pairs < 100 && comparison() == NotCompared; pairs++ {
-			book.Add(repeatOf(c.finding, "bad", night(1), c.repeats))
-			book.Add(repeatOf(c.finding, "", night(1), false))
-		}
-		if comparison() != c.want || pairs != c.after {
-			t.Errorf("%s is %s after %d repeats on each build, want %+v", c.finding.ID, comparison(), pairs, c)
-		}
-	}
-}
-
 func TestOneSeriesDoesNotClearTheBuildThatHasFailed(t *testing.T) {
 	book := bookWith(ofFaults)
 	for range 2 * CleanOnSameBuild {
@@ -101,18 +74,7 @@ func TestAFormerNameOnTheBaselineMakesNoFailureOld(t *testing.T) {
 	book := bookWith(ofFaults)
 	book.Add(&Entry{Files: "base", Observation: failure.Observation{Findings: []failure.Finding{other}}})
 	record := book.Records()[0]
-	if trial := record.Trial(&record.Own[0], Baseline{Files: "base"}, func(*Sighting) bool { return false }); trial.Comparison() == Old {
-		t.Errorf("%+v", trial)
-	}
-}
-
-func TestAProbeOfOtherChecksIsNoRepeat(t *testing.T) {
-	for asked, isRepeat := range map[string]bool{"fetch": true, "acks-0": false} {
-		book, partial := bookWith(ofProbe), repeatOf(ofProbe, "bad", night(1), true)
-		partial.OnlyChecks = []string{asked}
-		book.Add(partial)
-		if got := slices.Contains(book.Records()[0].Repeats(""), partial); got != isRepeat {
-			t.Errorf("a probe of %s counts as a repeat: %t", asked, got)
-		}
+	if tries := record.Tries(&record.Own[0], "base"); len(tries.Base) > 0 {
+		t.Errorf("%+v", tries)
 	}
 }

@@ -1,5 +1,5 @@
-// Package track remembers observations, and decides whether a failure is gone (gone.go,
-// presence.go), and whether it is a regression (baseline.go). docs/hunt.md has the rules.
+// Package track remembers observations, decides whether a failure is gone (gone.go, presence.go),
+// and lists its tries on two builds (tries.go). docs/hunt.md has the rules.
 //
 //	isGone := later.Clean >= track.ByChance.CleanNeeded(before)
 //
@@ -32,8 +32,8 @@ type Comparison string
 // The comparisons, as JSON has them.
 const (
 	Old          Comparison = "old"         // the baseline has shown it, with no less harm
-	Regression   Comparison = "new"         // it repeats, and the baseline is clean too often for its rate
+	Regression   Comparison = "new"         // it repeats, and the baseline stays without it
 	InNewFeature Comparison = "new-feature" // it repeats, and the baseline lacks what it needs
-	Rare         Comparison = "rare"        // it has shown once, and is not grave
+	SetAside     Comparison = "set-aside"   // it does not repeat
 	NotCompared  Comparison = "undecided"
 )

@@ -30,6 +30,7 @@ const (
 	kindUnanswered = "unanswered"  // a request gets no response, a closed connection, or unreadable bytes
 	kindRefused    = "refused"     // the server refuses a valid request
 	kindWrongError = "wrong-error" // an error code makes clients do the wrong thing
+	kindProbe      = "probe"       // a check of the probe has a wrong result
 )
 
 const facts = "symptom sequence"
@@ -44,7 +45,7 @@ var Sequences = &judge.Entry{
 	Needs: judge.OfSearch,
 	Kinds: judge.Kinds{
 		judge.KindStopped: facts, kindCrash: facts, kindForgotten: facts, kindUnguarded: facts, kindWrongValue: facts,
-		kindUnanswered: facts, kindRefused: facts, kindWrongError: facts,
+		kindUnanswered: facts, kindRefused: facts, kindWrongError: facts, kindProbe: facts,
 	},
 	New: func(b judge.Base) judge.Checker { return &sequences{b} },
 }

@@ -62,8 +62,8 @@ func (r *Result) restoreDetails(stored *huntreport.Stored, x failure.Finding) []
 	return detailed
 }
 
-// defectsOf lists the rows that fail a hunt, also those that stand under another. A row keeps the
-// names that only an earlier build has shown, or they would make the next hunt inconclusive.
+// defectsOf lists the rows that fail a hunt. A row keeps the names that only an earlier build has
+// shown, or they would make the next hunt inconclusive.
 func defectsOf(rows []huntreport.Failure) (all []defect) {
 	for _, row := range rows {
 		var d defect
@@ -75,7 +75,6 @@ func defectsOf(rows []huntreport.Failure) (all []defect) {
 		if failsHunt(&row.Finding) {
 			all = append(all, d)
 		}
-		all = append(all, defectsOf(row.MayFollow)...)
 	}
 	return all
 }

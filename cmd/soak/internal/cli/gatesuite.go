@@ -47,9 +47,6 @@ var (
 	notOfSuite  = []string{"threshold", "failed", "on"}
 )
 
-// cacheFolder has the results of earlier builds, below --out.
-const cacheFolder = "suite-cache"
-
 func (f *suiteGate) add(c *cobra.Command) {
 	fs := c.Flags()
 	fs.StringVar(&f.driver, "driver", "auto", "for the suite: where nodes run: docker, process, sim, or auto (docker if it has the image)")
@@ -158,7 +155,7 @@ func (f *suiteGate) prepare(e *env, r suiteRequest) (o suite.Options, err error)
 	now := time.Now()
 	o = suite.Options{
 		Board: scoreboard.Board{Label: r.label, Started: now, Shard: r.part.String(), Command: f.command(e, server)},
-		Runs:  e.childRuns(e.out), Jobs: r.jobs, Cache: filepath.Join(e.out, cacheFolder), Say: e.say,
+		Runs:  e.childRuns(e.out), Jobs: r.jobs, Cache: filepath.Join(e.out, suite.CacheFolder), Say: e.say,
 	}
 	o.Accepted.Now = now
 	if o.Accepted.File, err = loadKnown(r.knownFile); err != nil {

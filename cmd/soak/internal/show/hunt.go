@@ -62,7 +62,7 @@ func huntHeading(listed huntreport.Listed) string {
 func huntRows(s Style, listed huntreport.Listed) []string {
 	lines := []string{s.Bold(huntHeading(listed))}
 	for _, f := range listed.Failures {
-		line := s.Text(fmt.Sprintf("  %-16s %s", f.HarmWords(), f.Headline()+f.FollowerWords()))
+		line := s.Text(fmt.Sprintf("  %-16s %s", f.HarmWords(), f.Headline()))
 		tag := ""
 		if f.Tag() != "" {
 			tag = s.Text(" [" + f.Tag() + "]")
@@ -81,9 +81,6 @@ func huntDetails(s Style, f *huntreport.Failure) []string {
 	}
 	lines := []string{"", s.Bold(s.Text(f.Headline())) + " (" + f.HarmWords() + ")"}
 	texts := slices.Concat([]string{f.Sentence}, f.Exchange(), []string{namesOf(f) + "; " + f.Remarks()})
-	for _, follower := range f.MayFollow {
-		texts = append(texts, "may follow from it: "+follower.Headline())
-	}
 	for _, text := range texts {
 		lines = append(lines, s.folded("  "+Cut(text, huntSentence))...)
 	}

@@ -187,9 +187,6 @@ func (h *Hunt) announce(row *huntreport.Failure, first []failure.Finding) {
 	if isMet && !isSaid {
 		h.say(label, row.Headline()+" ("+row.HarmWords()+")", label == labelOfNew)
 	}
-	for i := range row.MayFollow {
-		h.announce(&row.MayFollow[i], first)
-	}
 }
 
 const labelOfNew = "NEW"
@@ -197,7 +194,7 @@ const labelOfNew = "NEW"
 var huntLabels = map[huntreport.Section]string{
 	huntreport.SectionNew: labelOfNew, huntreport.SectionOpen: "open", huntreport.SectionKnown: "known", huntreport.SectionAccepted: "accepted",
 	huntreport.SectionWorse: labelOfNew, huntreport.SectionNewFeature: "feature", huntreport.SectionUncompared: "found",
-	huntreport.SectionOld: "old", huntreport.SectionRare: "rare",
+	huntreport.SectionOld: "old", huntreport.SectionSetAside: "aside",
 }
 
 func outcomeWords(t *hunt.Task, o *hunt.Outcome) string {
