@@ -28,6 +28,7 @@ var aimed = []struct {
 	{"rebalance", row{"health-port", twice, golang("health", "127.0.0.1:{port}"), holds, ""}},
 
 	{"ahead", row{"fan-out", fansOut, golang("fan-out"), lost, ""}},
+	{"kill-leader", row{"no-failover", copies + " --patience 10s", golang("no-failover"), hung, "the new leaders"}},
 	{"hold-one", row{"workers", copies, golang("workers"), lost, ""}},
 	{"dependency-kill", row{"read-message", sink, withDatabase("bills", golang("read-message")), lost, ""}},
 }

@@ -264,6 +264,30 @@ func (a *admin) partitions(ctx context.Context, topics ...string) (all []kadm.Pa
 	return all, err
 }
 
+// whyNotServing is "" if each partition has a leader, and a second replica in sync for its writes,
+// beside the node that is down.
+func (a *admin) whyNotServing(ctx context.Context, down int32) string {
+	err := a.round(ctx, func(ctx context.Context) error {
+		m, err := a.Metadata(ctx)
+		if err != nil || m.Topics.Error() != nil {
+			return errors.New("the cluster does not describe its topics")
+		}
+		for _, topic := range m.Topics.Sorted() {
+			for _, p := range topic.Partitions.Sorted() {
+				inSync := slices.DeleteFunc(p.ISR, func(node int32) bool { return node == down })
+				if p.Err != nil || p.Leader < 0 || p.Leader == down || len(inSync) < min(2, len(p.Replicas)) {
+					return fmt.Errorf("%s-%d is unavailable", p.Topic, p.Partition)
+				}
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
 // healthy waits until all replicas are in sync, and has the preferred ones lead again.
 func (a *admin) healthy(ctx context.Context) error {
 	return a.retry(ctx, "waiting for the cluster to recover", func(ctx context.Context) error {

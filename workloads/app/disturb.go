@@ -20,7 +20,7 @@ import (
 
 const (
 	responsesLost = 4 * time.Second
-	// failoverWithin is how long a node stays down if the output does not flow without it.
+	// failoverWithin is how long the cluster has to serve without a node.
 	failoverWithin = 20 * time.Second
 )
 
@@ -175,12 +175,12 @@ func (r *trial) killLeader(a *attempt) error {
 }
 
 func (r *trial) killNode(a *attempt, node int32, target string) error {
-	return r.stopNode(a, target, func() (func() (history.Fault, error), error) { return r.env.KillNode(node) })
+	return r.stopNode(a, node, target, func() (func() (history.Fault, error), error) { return r.env.KillNode(node) })
 }
 
 // stopNode keeps a node down until the application works without it. Its output flows without a
 // coordinator, so that takes a commit as well.
-func (r *trial) stopNode(a *attempt, target string, stop func() (restart func() (history.Fault, error), err error)) error {
+func (r *trial) stopNode(a *attempt, node int32, target string, stop func() (restart func() (history.Fault, error), err error)) error {
 	restart, err := stop()
 	if err != nil {
 		return err
@@ -194,6 +194,9 @@ func (r *trial) stopNode(a *attempt, target string, stop func() (restart func() 
 	r.nodeDown = true
 	_, waited := r.await(within, func() bool { return flows() && (!awaitsCommit || r.watch.Facts().LastCommit.After(killed)) })
 	r.nodeDown = false
+	if waited == nil && !flows() {
+		waited = r.awaitFailover(a, node, target)
+	}
 	f, err := restart()
 	f.ID, f.Trigger, f.Target = a.fault.ID, a.fault.Trigger, target
 	a.fault = f // no goroutine of the proxy knows this attempt
@@ -204,4 +207,21 @@ func (r *trial) stopNode(a *attempt, target string, stop func() (restart func() 
 		return err
 	}
 	return r.bury()
+}
+
+// awaitFailover keeps the node down for as long as the application may stall, if the cluster serves
+// without it. In production, a node may stay away for hours.
+func (r *trial) awaitFailover(a *attempt, node int32, target string) error {
+	if why := r.admin.whyNotServing(r.ctx, node); why != "" {
+		warning := fmt.Sprintf("its failover was not tested in fault %d, as %s without the node", a.fault.ID, why)
+		r.app.Warnings = append(r.app.Warnings, warning)
+		return nil
+	}
+	if r.unburied {
+		if err := r.bury(); err != nil {
+			return err
+		}
+	}
+	r.env.Say("the cluster serves without the node, and the application does not: waiting up to %s (--patience)", round(r.patience()))
+	return r.orRestart(fmt.Sprintf("while a node was down, in fault %d (%s)", a.fault.ID, target), time.Now(), r.works)
 }

@@ -217,10 +217,13 @@ func (r *trial) try(s *step) (err error) {
 		return err
 	}
 	r.status.begins(fmt.Sprintf("waiting for the output after fault %d", s.ID))
-	return r.orRestart(fmt.Sprintf("after fault %d (%s)", s.ID, s.Name), cmp.Or(a.ended, time.Now()), func(since time.Time) (bool, error) {
-		if r.counts != nil {
-			return r.audit()
-		}
-		return r.flowsSince(since, r.ledger.Last(), r.patience())
-	})
+	return r.orRestart(fmt.Sprintf("after fault %d (%s)", s.ID, s.Name), cmp.Or(a.ended, time.Now()), r.works)
+}
+
+// works waits until new input has come out, counting from a time.
+func (r *trial) works(since time.Time) (bool, error) {
+	if r.counts != nil {
+		return r.audit()
+	}
+	return r.flowsSince(since, r.ledger.Last(), r.patience())
 }

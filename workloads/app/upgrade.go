@@ -11,6 +11,9 @@ import (
 // FaultUpgrade takes the cluster through the phases of an upgrade.
 const FaultUpgrade = "upgrade"
 
+// noNode is down while the levels are finalized.
+const noNode = -1
+
 // Upgrader changes the release of a cluster's nodes. Each function returns when its fault has taken
 // effect, with another that ends the fault, as Env.KillNode does.
 type Upgrader struct {
@@ -33,7 +36,7 @@ func eachPhase(r *trial, _ traffic.Facts) (all []turn) {
 	}{{"to the new release", u.Upgrade}, {"back", u.Downgrade}, {"forward again", u.Upgrade}} {
 		for _, node := range u.Nodes {
 			all = append(all, turn{target: fmt.Sprintf("n%d %s", node, roll.words), do: func(r *trial, a *attempt) error {
-				return r.stopNode(a, a.fault.Target, func() (func() (history.Fault, error), error) { return roll.stop(node) })
+				return r.stopNode(a, node, a.fault.Target, func() (func() (history.Fault, error), error) { return roll.stop(node) })
 			}})
 		}
 	}
@@ -42,7 +45,7 @@ func eachPhase(r *trial, _ traffic.Facts) (all []turn) {
 	}
 	return append(all, turn{target: "finalized", do: func(r *trial, a *attempt) error {
 		const settles = 10 * time.Second // clients learn of the new levels
-		if err := r.stopNode(a, a.fault.Target, u.Finalize); err != nil {
+		if err := r.stopNode(a, noNode, a.fault.Target, u.Finalize); err != nil {
 			return err
 		}
 		return r.pause(settles)

@@ -31,6 +31,9 @@ var hangs = cause{"its process lived on without working, so nothing in productio
 	"exit when a thread, a task or the consumer ends with an error, or start that again (in Kafka Streams, with REPLACE_THREAD). " +
 		"If a liveness probe restarts it, give --liveness-probe; if it only pauses for long, raise --patience"}
 
+var lacksFailover = cause{"it did not go on with the other nodes, and a node may stay down for hours",
+	"try the newest release of its client library, which must find the new leaders and coordinators; or exit when requests keep failing"}
+
 func (c *progress) Finish() judge.Verdict {
 	c.settle()
 	var hung *event
@@ -68,13 +71,19 @@ func (s *story) hang(e *event) judge.Anomaly {
 	if fault != nil {
 		all.fault(fault)
 	}
-	all.add(during.From, "no fault is active, and input is waiting")
+	why := hangs
+	if fault != nil && fault.HealAsked > during.To {
+		why = lacksFailover
+		all.add(during.From, "the cluster serves without that node, and input is waiting")
+	} else {
+		all.add(during.From, "no fault is active, and input is waiting")
+	}
 	all.add(during.To, "%s has come out, and the application has not exited", what)
 	for line := range strings.Lines(e.Detail) {
 		all.add(during.To, "its log ends: %.200s", strings.TrimSpace(line))
 	}
 	all.add(e.Complete, "Soak has restarted it, and the output flows again")
-	facts := judge.Facts{Bound: e.Waited.Truncate(time.Second), Took: e.Waited, Unfinished: true, App: &judge.AppFacts{Steps: all, Reason: hangs.reason, Remedy: hangs.remedy}}
+	facts := judge.Facts{Bound: e.Waited.Truncate(time.Second), Took: e.Waited, Unfinished: true, App: &judge.AppFacts{Steps: all, Reason: why.reason, Remedy: why.remedy}}
 	v := judge.ShownBy(judge.KindAppHung, nil, facts, fmt.Sprintf("for %.0f s %s came out", e.Waited.Seconds(), what), e.Operation)
 	if v.Time = during.From; fault != nil {
 		v.Facts.Cause, v.Time = new(fault.ID), fault.Effective

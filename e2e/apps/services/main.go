@@ -36,6 +36,7 @@ var services = map[string]func(service, context.Context){
 	"checkpoints":  service.checkpoints,
 	"fan-out":      service.fanOut,
 	"health":       service.health,
+	"no-failover":  service.noFailover,
 	"read-message": service.readMessage,
 	"transact":     service.transact,
 	"two-phase":    service.twoPhase,
