@@ -37,7 +37,7 @@ func (r *Run) config(logf func(format string, args ...any)) servers.Config {
 		RunID: d.ID, Nodes: p.Nodes, Controllers: p.Controllers, Dir: r.dir(), Work: Work(d.ID), Image: r.o.Image,
 		ElectionInterval: p.ElectionInterval, SessionTimeout: p.SessionTimeout, Flush: p.Flush, RetentionCheck: p.RetentionCheck,
 		Bugs: r.o.Bugs, Seed: d.Seed, ShortLogs: r.o.Packed, DiskFaults: r.o.Steered || len(DiskKinds(p)) > 0, Logf: logf,
-		ClockFaults: p.FaultsNeed(chaos.WallClock), Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits, Hide: hiding(r.secrets),
+		ClockFaults: p.FaultsNeed(chaos.WallClock), Server: r.o.startedServer(), Thresholds: p.Thresholds, Waits: &r.waits, Hide: hiding(r.secrets),
 	}
 	cfg.WatchCalls = r.o.Server != nil && p.WatchesCalls()
 	cfg.UndoAsked = p.AsksForUndo()

@@ -13,6 +13,7 @@ import (
 	"soak/internal/node/machine"
 	"soak/protocol/probe"
 	"soak/protocol/search"
+	"soak/servers"
 )
 
 // This file makes the tests of the suite that are sequences of requests: the checks of the probe,
@@ -22,7 +23,7 @@ import (
 // requests.
 const (
 	probeTimeout = 5 * time.Second
-	probeLimit   = time.Minute
+	probeLimit   = 150 * time.Second
 )
 
 // checkTests refuses a name that is no test, and a list with tests of both kinds.
@@ -56,7 +57,8 @@ func (o *Options) probes() bool {
 func (r *Run) probe(ctx context.Context, logf func(string, ...any)) error {
 	tests, d := r.o.Plan.Search.Tests, r.Desc.Search
 	server := probe.Server{
-		Only: probe.OnlyFor(tests), Timeout: machine.Stretch(probeTimeout), Within: machine.Stretch(probeLimit), Waits: true, Logf: logf,
+		Only: probe.OnlyFor(tests), Timeout: machine.Stretch(probeTimeout), Within: machine.Stretch(probeLimit),
+		Waits: true, InTurn: true, Logf: logf,
 	}
 	report, err := Probe(ctx, r.o, r.dir(), server)
 	if report == nil || len(report.Results) == 0 {
@@ -84,4 +86,18 @@ func findingOfCheck(x probe.Result) history.SearchFinding {
 		Sentence: x.Check + ": " + x.Why, Impact: string(x.Harm), Consequence: x.Consequence, Facts: x.Facts,
 		Sent: []string{x.Request}, Got: x.Response, Wanted: x.Kafka,
 	}
+}
+
+// smallStop is how long a node of a small test may take to stop. The checker no-crash allows 30 s.
+const smallStop = 31 * time.Second
+
+// startedServer is the profile as the driver gets it. In a small test, a node that does not stop
+// must not cost minutes.
+func (o *Options) startedServer() *servers.Profile {
+	if o.Server == nil || o.Server.StopWithin > 0 || o.Plan.TimeLimit == 0 {
+		return o.Server
+	}
+	bounded := *o.Server
+	bounded.StopWithin = max(smallStop, o.Plan.TimeLimit)
+	return &bounded
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"slices"
 	"strings"
 
 	"soak/campaign/internal/builds"
@@ -88,20 +89,27 @@ func (b *Build) IsSimulated() bool { return b.request.Driver == run.Simulated }
 // states is what the profile says of a feature; nil if nothing.
 func (b *Build) states(f feature) *bool {
 	p := b.profile
-	return map[feature]*bool{idempotence: p.Idempotence, groups: p.Groups, transactions: p.Transactions}[f]
+	nodes := cmp.Or(b.request.Shape.Nodes, p.Nodes, 3)
+	return map[feature]*bool{
+		idempotence: p.Idempotence, groups: p.Groups, transactions: p.Transactions,
+		replicas: new(p.Replication != 1 && nodes >= 3), companions: new(len(p.Companions) > 0),
+	}[f]
+}
+
+// mayLack reports whether a test needs a feature of which the profile says nothing.
+func (b *Build) mayLack(t *Test) bool {
+	return slices.ContainsFunc(t.needs, func(f feature) bool { return b.states(f) == nil })
 }
 
 // whyNotOffered is "" unless it is known without a run that the build cannot have a test.
 func (b *Build) whyNotOffered(t *Test) string {
-	p, stated := b.profile, b.states(t.needs)
-	nodes := cmp.Or(b.request.Shape.Nodes, p.Nodes, 3)
-	switch {
-	case t.kind == probeCheck && b.IsSimulated():
+	if t.kind == probeCheck && b.IsSimulated() {
 		return "the probe needs real nodes"
-	case stated != nil && !*stated:
-		return "the profile says that the server has no " + string(t.needs)
-	case t.needsReplicas && (p.Replication == 1 || nodes < 3):
-		return "it needs three nodes with replicas"
+	}
+	for _, f := range t.needs {
+		if stated := b.states(f); stated != nil && !*stated {
+			return "by its profile, the server has no " + string(f)
+		}
 	}
 	return ""
 }

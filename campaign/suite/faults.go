@@ -2,6 +2,7 @@ package suite
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -27,8 +28,7 @@ type fault struct {
 	name       string
 	lines      []string
 	situations string
-	// needsReplicas is true if the fault means nothing to a single copy of the data.
-	needsReplicas bool
+	needs      feature // without which the fault means nothing; may be ""
 }
 
 const (
@@ -44,7 +44,7 @@ var (
 	frozenLeader = role{"leader", []fault{until("pause", "leader(orders-0)", "failover")}}
 	// The leader has records that its followers lack.
 	laggingLeader = role{"leader", []fault{{
-		name: "lag-and-kill", situations: "failover", needsReplicas: true,
+		name: "lag-and-kill", situations: "failover", needs: replicas,
 		lines: []string{
 			`{kind: link-delay, target: "leader(orders-0)", by: 300ms, at: 1s, for: 1500ms, brief: true}`,
 			`{kind: kill, target: "leader(orders-0)", at: 2s, until: failover, overlap: true}`,
@@ -52,15 +52,21 @@ var (
 	}}}
 	// n1 is left alone, and then loses its turn: what it has acknowledged meanwhile must survive.
 	followers = role{"followers", []fault{{
-		name: "pause", needsReplicas: true,
+		name: "pause", needs: replicas,
 		lines: []string{
 			`{kind: pause, target: n2+n3, at: 1500ms, for: 3s, brief: true}`,
 			`{kind: kill, target: n1, at: 4s, for: 6s, overlap: true}`,
 		},
-	}}}
-	allNodes   = role{"all", []fault{briefly("kill", "all")}}
-	allInOrder = role{"all", []fault{briefly("stop", "all")}}
-	responses  = role{"responses", []fault{{
+	}, outage("kill", "n2+n3", replicas)}}
+	// A write may have reached the other replicas, and still fail.
+	deadFollower   = role{"follower", []fault{outage("kill", "follower", replicas)}}
+	frozenFollower = role{"follower", []fault{outage("pause", "follower", replicas)}}
+	// Soak kills no companion, which may lose data by its own fault.
+	lostCompanions   = role{"companions", []fault{outage("partition", "companions", companions)}}
+	frozenCompanions = role{"companions", []fault{outage("pause", "companions", companions)}}
+	allNodes         = role{"all", []fault{briefly("kill", "all")}}
+	allInOrder       = role{"all", []fault{briefly("stop", "all")}}
+	responses        = role{"responses", []fault{{
 		name:  "drop",
 		lines: []string{`{kind: answer-drop, request: Produce, every: 500ms, at: 1500ms, for: 3s, brief: true}`},
 	}}}
@@ -69,12 +75,12 @@ var (
 var loads = []load{
 	{
 		name: "writes", workloads: plainWrites + ", consume: {readers: 1}",
-		roles: []role{leader, frozenLeader, laggingLeader, followers, allNodes, allInOrder},
+		roles: []role{leader, frozenLeader, laggingLeader, followers, deadFollower, lostCompanions, allNodes, allInOrder},
 	},
 	{
 		name: "idempotence", needs: idempotence,
 		workloads: "produce: {rate: 64, producers: 4, batch: 2, value_bytes: 128, idempotent: true}, retries: {every: 400ms, no_groups: true}",
-		roles:     []role{leader, allNodes, responses},
+		roles:     []role{leader, frozenFollower, frozenCompanions, allNodes, responses},
 	},
 	{
 		name: "groups", needs: groups,
@@ -83,7 +89,7 @@ var loads = []load{
 	},
 	{
 		name: "transactions", needs: transactions,
-		workloads: fewWrites + ", transactions: {producers: 3, partitions: 3, pause: 50ms, timeout: 5s, fence_every: 4s}",
+		workloads: fewWrites + ", transactions: {producers: 3, partitions: 3, pause: 50ms, timeout: 5s, fence_every: 4s, pipeline: 1}",
 		roles:     []role{inCharge("coordinator", "transaction-coordinator"), allNodes},
 	},
 	{
@@ -102,6 +108,12 @@ func briefly(kind, target string) fault {
 	return fault{name: kind, lines: []string{fmt.Sprintf(`{kind: %s, target: %s, at: 2s, for: 500ms, brief: true}`, kind, target)}}
 }
 
+// outage lasts long enough for requests to fail, and waits for nothing.
+func outage(kind, target string, needs feature) fault {
+	line := fmt.Sprintf(`{kind: %s, target: %s, at: 1500ms, for: 3s, brief: true}`, kind, target)
+	return fault{name: kind, lines: []string{line}, needs: needs}
+}
+
 // inCharge is a role that another node must take over. Clients still reach a node that is cut off,
 // so a pause would show little more.
 func inCharge(name, target string) role {
@@ -113,14 +125,15 @@ func inCharge(name, target string) role {
 	return r
 }
 
-// scenarioText has the name, the description, the workloads, the faults, and the situations.
+// scenarioText has the name, the description, the workloads, the faults, and the situations. Its
+// time limit outlasts the usual bound for a failover.
 const scenarioText = `name: %s
 description: %s
 election_interval: 500ms
 session_timeout: 2s
 intervals: 12
 steady: 2
-time_limit: 16s
+time_limit: 24s
 adapt: true
 topics: [{name: orders, partitions: 3}]
 workloads: {%s}
@@ -137,9 +150,8 @@ func faultTests() []Test {
 				name := f.name + "-" + r.name
 				description := fmt.Sprintf("%s under the fault %s of the %s", l.name, f.name, r.name)
 				text := fmt.Sprintf(scenarioText, l.name+"-"+name, description, l.workloads, strings.Join(f.lines, ", "), f.situations)
-				tests = append(tests, Test{
-					Name: faultPrefix + l.name + "/" + name, kind: wholeRun, text: text, needs: l.needs, needsReplicas: f.needsReplicas,
-				})
+				needs := slices.DeleteFunc([]feature{l.needs, f.needs}, func(needed feature) bool { return needed == "" })
+				tests = append(tests, Test{Name: faultPrefix + l.name + "/" + name, kind: wholeRun, text: text, needs: needs})
 			}
 		}
 	}

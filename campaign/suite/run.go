@@ -227,21 +227,23 @@ func (g *gateRun) batchesOf(build *Build, isDue func(*scoreboard.Test) bool) []b
 	return batches
 }
 
-// tryAll makes the runs of one round, kind by kind. Only whole runs share the machine: the others
-// fill it, and a response that comes late changes their results.
+// tryAll makes the runs of one round. Sequences have the machine to themselves: they fill it, and a
+// response that comes late changes their results. The probe and whole runs mostly wait.
 func (g *gateRun) tryAll(ctx context.Context, phase string, batches []batch) error {
-	for k, name := range kindNames {
-		ofKind := slices.DeleteFunc(slices.Clone(batches), func(b batch) bool { return b.tests[0].kind != kind(k) })
-		if len(ofKind) == 0 {
+	turns := []struct {
+		name        string
+		ofSequences bool
+		limits      series.Limits
+	}{{"sequences", true, series.Limits{Jobs: 1}}, {"probe and faults", false, g.limits}}
+	for _, turn := range turns {
+		isOfOther := func(b batch) bool { return (b.tests[0].kind == sequence) != turn.ofSequences }
+		ofTurn := slices.DeleteFunc(slices.Clone(batches), isOfOther)
+		if len(ofTurn) == 0 {
 			continue
 		}
-		limits := series.Limits{Jobs: 1}
-		if kind(k) == wholeRun {
-			limits = g.limits
-		}
 		began := time.Now()
-		err := g.tryRound(ctx, cmp.Or(phase, name), ofKind, limits)
-		g.board.AddTime(cmp.Or(phase, name), time.Since(began))
+		err := g.tryRound(ctx, cmp.Or(phase, turn.name), ofTurn, turn.limits)
+		g.board.AddTime(cmp.Or(phase, turn.name), time.Since(began))
 		if err != nil {
 			return err
 		}
@@ -334,7 +336,7 @@ func (r *round) Record(b batch, made timedTries, _ series.Crowd) error {
 	if onBase && r.phase != "baseline" {
 		name += " on the baseline"
 	}
-	g.Say("%-9s %2d/%-2d  %s: %s (%s)", r.phase, r.ended, len(r.batches), name, outcomeWords(outcomes), words.Duration(made.took.Round(time.Second)))
+	g.Say("%-16s %2d/%-2d  %s: %s (%s)", r.phase, r.ended, len(r.batches), name, outcomeWords(outcomes), words.Duration(made.took.Round(time.Second)))
 	return nil
 }
 

@@ -43,25 +43,24 @@ const (
 	wholeRun
 )
 
-var kindNames = []string{probeCheck: "probe", sequence: "sequences", wholeRun: "faults"}
-
-// feature is what a server may lack, by its key in a profile.
+// feature is what a server may lack.
 type feature string
 
 const (
 	idempotence  feature = "idempotence"
 	groups       feature = "groups"
 	transactions feature = "transactions"
+	replicas     feature = "three nodes with replicas"
+	companions   feature = "companions"
 )
 
 // Test is one of the suite.
 type Test struct {
 	Name string // as "faults/writes/kill-leader"
 
-	kind          kind
-	text          string // the steps of a sequence, or the scenario of a whole run
-	needs         feature
-	needsReplicas bool
+	kind  kind
+	text  string // the steps of a sequence, or the scenario of a whole run
+	needs []feature
 }
 
 // digest changes with all that decides what the test does, but for Soak's own build.

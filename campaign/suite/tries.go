@@ -98,7 +98,7 @@ func (b batch) attempt(ctx context.Context, runs child.Runner) ([]failure.Try, e
 	case made.Ending == child.Refused && first.kind == wholeRun:
 		try := failure.Try{Test: first.Name, Outcome: failure.Undecided, Why: reasonOf(made.Refusal)}
 		// Any other cause also refuses the tests that need no feature, which then stay undecided.
-		if first.needs != "" && b.build.states(first.needs) == nil {
+		if b.build.mayLack(first) {
 			try.Outcome = failure.Unsupported
 		}
 		return []failure.Try{try}, nil

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"soak/history/failure"
-	"soak/internal/testkit/longtest"
 )
 
 func TestAProbeWithoutAPassingErrorIsCleanOfIt(t *testing.T) {

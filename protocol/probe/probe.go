@@ -63,6 +63,9 @@ type Server struct {
 	Promised []Area
 	// Waits adds the check that outlasts a session timeout, which takes some seconds.
 	Waits bool
+	// InTurn changes no topics while it checks groups and records. That takes longer, but a race
+	// between the two then costs no check its result.
+	InTurn bool
 	// Exact keeps a result wrong, although it harms no client.
 	Exact bool
 	// Only has the names of the checks to report, with commas between them; "": all. Those that they
@@ -291,10 +294,12 @@ func (p *prober) checkAll() error {
 		p.checkLeaderEpochs(main)
 		p.checkTopicSettings()
 	}
-	together(
-		func() { p.checkUses(main) },
-		func() { p.checkCreationAndDeletion(main) },
-	)
+	if p.InTurn {
+		p.checkCreationAndDeletion(main)
+		p.checkUses(main)
+	} else {
+		together(func() { p.checkUses(main) }, func() { p.checkCreationAndDeletion(main) })
+	}
 	p.checkAutoCreated(auto)
 	p.checkSeveralTopics()
 	p.checkRecreation()

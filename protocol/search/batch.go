@@ -17,12 +17,18 @@ import (
 // service. It cuts off all tests under way, and must still cost only the test that has caused it.
 
 const (
-	// Each upset costs new nodes. After so many, or so long after the first, the tests that may cause
-	// another one stay undecided.
+	// Each upset costs new nodes. After so many, or once they have cost so much time, the tests that
+	// may cause another one stay undecided.
 	mostUpsets = 40
 	upsetTime  = 90 * time.Second
+	// mostSuspects of one crash play alone.
+	mostSuspects = 4
 	// waveTime bounds the tests that play together, on a server on which most requests hang.
 	waveTime = 4 * time.Minute
+	// A wave has new nodes, and so many tests for each slowStart that these have taken, or a part of
+	// it. Each idle topic or group may cost a server a share of a small machine.
+	waveSize  = 20
+	slowStart = 8 * time.Second
 )
 
 type testBatch struct {
@@ -30,13 +36,13 @@ type testBatch struct {
 	// upsetting are the requests at which a test has upset the nodes alone.
 	upsetting   map[kmsg.Key]bool
 	upsets      int
-	firstUpset  time.Time
-	unexplained error // the first upset, until a test causes one alone
+	wasted      time.Duration // on waves with an upset, and on the search for its cause
+	unexplained error         // the first upset, until a test causes one alone
 }
 
-// play goes on with new nodes after an upset. The tests without an upsetting request go first, and
-// area by area unless they share a restart: a race in one area must not cost the others. The rest
-// go in waves, which shrink with each upset and grow without one. Those that were cut off go last.
+// play goes on with new nodes after an upset. The tests without an upsetting request go first. The
+// rest go in waves, which shrink with each upset and grow without one. Those that were cut off go
+// last.
 func (b *testBatch) play(ctx context.Context, open []*testCase) error {
 	const firstWave, shrinking = 8, 4
 	for size := firstWave; len(open) > 0 && b.upsets < mostUpsets; {
@@ -47,10 +53,8 @@ func (b *testBatch) play(ctx context.Context, open []*testCase) error {
 		}
 		if isRisky {
 			wave = slices.Clone(open[:min(size, len(open))])
-		} else if b.upsets > 0 && wave[0].steps.plot() == "" {
-			area := failure.AreaOf(wave[0].name)
-			wave = slices.DeleteFunc(wave, func(c *testCase) bool { return failure.AreaOf(c.name) != area })
 		}
+		wave = b.fitTogether(wave)
 		upsetsBefore := b.upsets
 		cut, err := b.playWave(ctx, wave)
 		if err != nil {
@@ -70,6 +74,39 @@ func (b *testBatch) play(ctx context.Context, open []*testCase) error {
 	return nil
 }
 
+// fitTogether chooses a wave from all areas. Tests that are cut off again and again play in smaller
+// waves, and at last alone.
+func (b *testBatch) fitTogether(cases []*testCase) (wave []*testCase) {
+	first := slices.MinFunc(cases, func(x, y *testCase) int { return x.shrinkings() - y.shrinkings() })
+	cases = slices.DeleteFunc(cases, func(c *testCase) bool { return c.shrinkings() != first.shrinkings() })
+	size := waveSize * (1 + int(b.server.renewalTook/slowStart)) << b.server.waveDoublings
+	if cases[0].steps.plot() != "" { // a restart takes longer than a start
+		size *= 2
+	}
+	size = max(size>>(2*first.shrinkings()), 1)
+	waves := (len(cases) + size - 1) / size
+	for i := 0; i < len(cases); i += waves {
+		wave = append(wave, cases[i])
+	}
+	return wave
+}
+
+// suitWavesTo lets the waves grow while the machine mostly waits, as a wave takes at least as long
+// as its slowest test. They stay small on a server that has stopped serving.
+func (st *stage) suitWavesTo(load machine.Load) {
+	const idle, full, mostDoublings = 0.55, 0.85, 2
+	switch share := load.Busy / load.Cores; {
+	case st.cluster.Virtual(), st.hasStopped:
+	case share < idle:
+		st.waveDoublings = min(st.waveDoublings+1, mostDoublings)
+	case share > full:
+		st.waveDoublings = max(st.waveDoublings-1, 0)
+	}
+}
+
+// shrinkings says how often the test's wave is divided by four. One upset may be chance.
+func (c *testCase) shrinkings() int { return max(c.cuts-1, 0) }
+
 func (b *testBatch) mayUpset(c *testCase) bool {
 	return slices.ContainsFunc(c.steps, func(s *step) bool { return s.kind != nil && b.upsetting[s.kind.key] })
 }
@@ -80,36 +117,46 @@ func (b *testBatch) isOutOfTime(isRisky bool) bool {
 	if !isRisky {
 		limit *= 2
 	}
-	return b.upsets > 0 && !b.Server.Virtual() && time.Since(b.firstUpset) >= limit
+	return !b.Server.Virtual() && b.wasted >= limit
 }
 
-// playWave returns the tests that an upset has cut off. Those that may have caused it play alone,
-// until one of them does it again.
+// playWave returns the tests that an upset has cut off. Those that may have caused a crash play
+// alone, until one of them does it again.
 func (b *testBatch) playWave(ctx context.Context, wave []*testCase) ([]*testCase, error) {
+	began, upsetsBefore := time.Now(), b.upsets
 	cut, suspects, err := b.playTogether(ctx, wave)
-	if len(suspects) == 0 && len(cut) > 0 && b.upsets > 1 { // then a restart has done it
-		suspects, cut = cut[:1], cut[1:]
-	}
-	for upsets := b.upsets; err == nil && len(suspects) > 0 && b.upsets == upsets && !b.isOutOfTime(true); {
+	upsets := b.upsets
+	for tried := 0; err == nil && tried < mostSuspects && len(suspects) > 0 && b.upsets == upsets; tried++ {
 		_, _, err = b.playTogether(ctx, suspects[:1])
 		suspects = suspects[1:]
 	}
-	return slices.Concat(cut, suspects), err
+	cut = append(cut, suspects...)
+	if isUnexplained := b.upsets == upsets; isUnexplained {
+		for _, c := range cut {
+			c.cuts++
+		}
+	}
+	if b.upsets > upsetsBefore {
+		b.wasted += time.Since(began)
+	}
+	return cut, err
 }
 
 // playTogether reports the tests that come to an end. It returns those that an upset has cut off,
 // and apart from them those that may have caused it. A single test always comes to an end.
 func (b *testBatch) playTogether(ctx context.Context, cases []*testCase) (cut, suspects []*testCase, err error) {
-	wasStarved := b.watchStarvation()
+	wasStarved, meter := b.watchStarvation(), machine.NewMeter()
 	plays, err := b.performTests(ctx, cases)
 	if err != nil {
 		return nil, nil, err
 	}
 	isInterrupted := b.server.crashed() != nil
+	if load, err := meter.Read(); err == nil && !isInterrupted && len(cases) > waveSize/2 {
+		b.server.suitWavesTo(load)
+	}
 	upset := b.confirmUpset(ctx)
 	isAlone := len(cases) == 1
-	// The first stop may be a deadlock between two tests, which none has alone.
-	hasCulprit := upset != nil && (b.upsets > 0 || !errors.Is(upset, errStopped))
+	hasCulprit := upset != nil && !errors.Is(upset, errStopped) // all tests wait at a stop
 	for i, p := range plays {
 		switch {
 		case isAlone || !isInterrupted || (len(p.results) > 0 && !p.cut):
@@ -145,14 +192,21 @@ func (b *testBatch) performTests(ctx context.Context, cases []*testCase) ([]*pla
 		return nil, err
 	}
 	for _, c := range cases {
-		p := b.playAfter(c.second, searching, nil)
-		p.goesOn, p.isTest = true, true
+		p := b.playAfter(c.second, testPace(), nil)
+		p.goesOn, p.isTest, p.keepsObjects = true, true, true
 		if !b.Server.Virtual() {
+			p.setupSteps = c.setupSteps()
 			p.endBy = time.Now().Add(machine.Stretch(waveTime))
 		}
 		plays = append(plays, p)
 	}
-	return plays, b.server.perform(ctx, plays, b.doing)
+	if b.server.unwell && !b.Server.Virtual() {
+		_ = b.Server.Stop(ctx, true) // a kill spares the wait for a hung shutdown, which ends them otherwise
+	}
+	err := b.server.perform(ctx, plays, b.doing)
+	// What these tests have left behind must not meet the next ones.
+	b.server.unwell = true
+	return plays, err
 }
 
 // confirmUpset returns the crash or the stop that has ended the plays. It is nil if there was none,
@@ -169,12 +223,10 @@ func (b *testBatch) confirmUpset(ctx context.Context) error {
 	return st.crashed()
 }
 
-// countUpset also keeps changes apart after a stop, or the new nodes might stop again.
 func (b *testBatch) countUpset(upset error, isExplained bool) {
-	if b.upsets++; b.upsets == 1 {
-		b.firstUpset = time.Now()
-	}
-	if upset == nil || errors.Is(upset, errStopped) {
+	b.upsets++
+	if errors.Is(upset, errStopped) {
+		b.server.hasStopped, b.server.waveDoublings = true, 0
 		b.server.keepChangesApart(true)
 	}
 	switch {

@@ -2,10 +2,14 @@ package search
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/kafka/request"
 	"soak/internal/kafka/schema"
 )
 
@@ -19,15 +23,16 @@ const corpusReplicas = 3
 // syncWithProtocol is the version of SyncGroup from which a member must name its protocol.
 const syncWithProtocol = 5
 
-// fit returns a step as this server can get it; nil if it offers no version for it.
-func (o *offer) fit(s *step) *step {
+// fit returns a step as this server can get it; nil if it offers no version for it. lacking names
+// what the server is spared.
+func (o *offer) fit(s *step) (best *step, lacking []string) {
 	if s.kind == nil {
-		return s
+		return s, nil
 	}
+	lacking = []string{s.kind.name()}
 	if o.server.noTopicIDs && s.has("TopicID", isAny) {
-		return nil
+		return nil, lacking
 	}
-	var best *step
 	fewestLost := 0
 	for _, version := range slices.Backward(o.versions(s.kind)) {
 		if !o.keepsMeaning(s, version) {
@@ -38,14 +43,14 @@ func (o *offer) fit(s *step) *step {
 		if shared, has := o.second.nearest(s.kind, version); has {
 			req.SetVersion(shared)
 		}
-		fitter := fieldFitter{replicas: int64(o.replicas)}
+		fitter := fieldFitter{server: o.server, replicas: int64(o.replicas)}
 		fields := fitter.fit(s.fields, schema.Of(req))
 		if !fitter.losesSubject && (best == nil || fitter.lost < fewestLost) {
-			best, fewestLost = new(*s), fitter.lost
+			best, fewestLost, lacking = new(*s), fitter.lost, fitter.lacking
 			best.version, best.fields = version, fields
 		}
 	}
-	return best
+	return best, lacking
 }
 
 // keepsMeaning is false for a version that the second server lacks, or that would put the step
@@ -89,15 +94,17 @@ const firstJoin = `JoinGroup v4 as m1 {Group: $g1, ProtocolType: "consumer", Pro
 
 // fieldFitter copies the fields of a step that a version has.
 type fieldFitter struct {
+	server   *traits
 	replicas int64
 	lost     int
+	lacking  []string
 	// losesSubject says that the version names its topics, groups or members in another way.
 	losesSubject bool
 }
 
 func (f *fieldFitter) fit(fields object, layout *schema.StructLayout) object {
 	kept := object{}
-	for _, given := range fields {
+	for _, given := range f.withoutAssignment(fields) {
 		items, isList := given.value.(list)
 		declared := layout.Field(given.name)
 		switch {
@@ -121,9 +128,49 @@ func (f *fieldFitter) fitItems(items list, layout *schema.StructLayout) list {
 	fitted := list{}
 	for _, item := range items {
 		fields, _ := item.(object) // the step was parsed, so an item of structs has fields
+		if name, _ := fields.get("Name").(string); slices.Contains(f.server.refusedConfigs, name) {
+			f.lacking = append(f.lacking, "the topic config "+name)
+			continue
+		}
 		fitted = append(fitted, f.fit(fields, layout))
 	}
 	return fitted
+}
+
+// withoutAssignment has a server that places replicas itself create as many partitions.
+func (f *fieldFitter) withoutAssignment(topic object) object {
+	assignment, _ := topic.get("ReplicaAssignment").(list)
+	if len(assignment) == 0 || f.server.takesAssignments {
+		return topic
+	}
+	f.lacking = append(f.lacking, "an assignment of replicas")
+	placed := slices.DeleteFunc(slices.Clone(topic), func(given *field) bool {
+		return slices.Contains([]string{"ReplicaAssignment", "NumPartitions", "ReplicationFactor"}, given.name)
+	})
+	return append(placed, &field{"NumPartitions", int64(len(assignment))}, &field{"ReplicationFactor", int64(corpusReplicas)})
+}
+
+// learnRefusedConfigs finds the configs that the server neither describes nor takes for a new
+// topic. Each test with one would otherwise end at its first step.
+func (s *searcher) learnRefusedConfigs(ctx context.Context) {
+	st := s.server
+	for i, name := range slices.Sorted(maps.Keys(s.second.traits.defaults)) {
+		if _, isDescribed := st.traits.defaults[name]; isDescribed {
+			continue
+		}
+		topic := kmsg.CreateTopicsRequestTopic{
+			Topic: fmt.Sprint("soak-config-", i), NumPartitions: 1, ReplicationFactor: int16(st.replicas),
+			Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: name, Value: new(s.second.traits.defaults[name])}},
+		}
+		req := &kmsg.CreateTopicsRequest{Topics: []kmsg.CreateTopicsRequestTopic{topic}, ValidateOnly: true, TimeoutMillis: int32(meeting.Milliseconds())}
+		resp := st.ask(ctx, st.controller(ctx, st.cluster.Brokers()), req, searching.response)
+		if resp == nil { // the tests will show that
+			return
+		}
+		if request.Code(resp) == kerr.InvalidConfig.Code {
+			st.traits.refusedConfigs = append(st.traits.refusedConfigs, name)
+		}
+	}
 }
 
 // subjectFields say what a request is about. Without one of them, it would be another request.

@@ -57,6 +57,10 @@ type play struct {
 	met      knownRanks        // differences that it has gone past, and need not wait for again
 	stressed []area            // by its generator
 
+	// Only of a test. All plays of a wave take their setupSteps before any goes on.
+	setupSteps int
+	vainWaits  time.Duration // for differences that have not passed
+
 	// Only of a ruled play. reference is what the second server has got; nil if it has not played.
 	acls         *protocolrules.ACLs
 	coordinators *playCoordinators
@@ -128,6 +132,9 @@ func (p *play) advance(ctx context.Context) disruption {
 			p.ended = true
 		case p.isOutOfTime():
 			p.ended = true
+		case i > 0 && i == p.setupSteps:
+			p.setupSteps = 0
+			return ""
 		case nameEndings[p.steps[i].disruption] != "":
 			p.results = append(p.results, result{void: true})
 			if i == 0 { // later, it would rename what exists
@@ -141,6 +148,9 @@ func (p *play) advance(ctx context.Context) disruption {
 			began := p.stage.cluster.Now()
 			p.do(ctx, i)
 			p.collect(ctx, i)
+			if len(p.found) > earlier {
+				p.vainWaits += p.stage.cluster.Now().Sub(began)
+			}
 			if ctx.Err() == nil {
 				p.judged = i + 1
 			}
@@ -333,7 +343,7 @@ func (p *play) worthWaiting(found []*difference, since time.Time) bool {
 		return false
 	}
 	return slices.ContainsFunc(found, func(d *difference) bool {
-		if p.isTest && p.stage.isLasting(d) {
+		if p.isTest && (p.vainWaits >= mostVainWaits || p.stage.isLasting(d)) {
 			return p.isNew(d) && !p.met.has(d) && elapsed < p.pace.lag/8
 		}
 		waitsLonger := p.sought == nil && d.consequence.Harm == clientharm.Data

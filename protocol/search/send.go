@@ -217,6 +217,7 @@ func (p *play) notReady(f *flight, got outcome, want *result) bool {
 		isAlike := func(wanted code) bool { return alike(f.step, c, wanted) }
 		waits := passing.has(c) || lagging.has(c) && f.step.changes() // a read is repeated as a whole
 		_, lasts := p.known[f.step.kind.name()+":"+c.String()]
+		lasts = lasts || (p.isTest && want.view.refusal() != 0 && p.stage.isLastingCode(f.step, c))
 		return waits && !lasts && !slices.ContainsFunc(want.view.codes(), isAlike)
 	})
 }

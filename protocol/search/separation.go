@@ -40,7 +40,15 @@ func (s *separation) enter(req kmsg.Request) (leave func()) {
 		return func() {}
 	}
 	if k.changes && (k.route == toController || s.isStrict.Load()) {
-		return s.enterAlone()
+		s.others.Wait()
+		if mayLackResponse(req) {
+			return s.holdBriefly()
+		}
+		return s.hold()
+	}
+	if fetch, is := req.(*kmsg.FetchRequest); is && int64(fetch.MaxWaitMillis) == longWait {
+		<-s.queue
+		return func() {}
 	}
 	s.others.Add(1)
 	leave = sync.OnceFunc(s.others.Done)
@@ -49,10 +57,28 @@ func (s *separation) enter(req kmsg.Request) (leave func()) {
 	return leave
 }
 
-// enterAlone is called with the queue held.
-func (s *separation) enterAlone() (leave func()) {
+// mayLackResponse is true for a change that waits for other members, or never gets a response.
+func mayLackResponse(req kmsg.Request) bool {
+	switch req := req.(type) {
+	case *kmsg.JoinGroupRequest, *kmsg.SyncGroupRequest:
+		return true
+	case *kmsg.ProduceRequest:
+		return req.Acks == 0
+	}
+	return false
+}
+
+// holdBriefly keeps the queue until a request has had the time to make its change.
+func (s *separation) holdBriefly() (leave func()) {
+	const longest = 150 * time.Millisecond
+	leave = sync.OnceFunc(func() { <-s.queue })
+	time.AfterFunc(longest, leave)
+	return leave
+}
+
+// hold keeps the queue until a change has its response.
+func (s *separation) hold() (leave func()) {
 	const longest = 4 * time.Second
-	s.others.Wait()
 	release := sync.OnceFunc(func() { <-s.queue })
 	overdue := time.AfterFunc(longest, func() {
 		if s.isStrict.Load() && s.unanswered.Add(1) > 1 {

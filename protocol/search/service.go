@@ -84,13 +84,16 @@ func (st *stage) learnService(ctx context.Context) error {
 }
 
 // firstCheck gives new nodes the topic that later checks use, even if no other can be created then.
+// The topic comes first, so that the check itself brings about no race with its creation.
 func (st *stage) firstCheck(ctx context.Context) []probeFailure {
 	if len(st.service.probes) == 0 {
 		return nil
 	}
 	st.renameCheck()
 	st.service.oldest, st.service.restarted = st.service.newest, time.Time{}
-	return st.runProbes(ctx, st.service.probes, stopAfter, true)
+	at := slices.IndexFunc(st.service.probes, func(p *serviceProbe) bool { return p.key == kmsg.CreateTopics }) + 1
+	failures := st.runProbes(ctx, st.service.probes[:at], stopAfter, true)
+	return append(failures, st.runProbes(ctx, st.service.probes[at:], stopAfter, true)...)
 }
 
 func (st *stage) renameCheck() {

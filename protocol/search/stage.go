@@ -55,6 +55,12 @@ type stage struct {
 	restarted bool // since the nodes were new
 	unwell    bool // it did not recover from a disruption
 
+	// These size the waves of fixed tests.
+	vainSetups    int           // whose topics have not served in time
+	renewalTook   time.Duration // until the last new nodes served
+	waveDoublings int
+	hasStopped    bool // its service
+
 	mu      sync.Mutex
 	idle    map[int32][]Conn
 	leading int32 // the controller
@@ -264,6 +270,7 @@ func (st *stage) perform(ctx context.Context, plays []*play, doing func(string))
 		p.world.base = st.cluster.Now().Add(-recordAge).UnixMilli()
 		p.world.renameBrokers(st.cluster.Brokers())
 	}
+	st.setUp(ctx, plays)
 	down := false
 	for {
 		next := make([]disruption, len(plays))
@@ -313,6 +320,9 @@ func (st *stage) noticeCrash(ctx context.Context, plays []*play) {
 	c := st.cluster
 	if slices.ContainsFunc(plays, func(p *play) bool { return p.closings > 0 }) {
 		gone := func(broker int32) bool { return st.ask(ctx, broker, request.APIVersions(0), patience) == nil }
+		if plays[0].isTest { // a gateway responds even without its node, and these nodes are killed next
+			c.Sleep(ctx, 5*pause)
+		}
 		for end := c.Now().Add(patience); c.Crashed() == nil && c.Now().Before(end) && slices.ContainsFunc(plays[0].world.up(), gone); {
 			c.Sleep(ctx, pause)
 		}
@@ -371,6 +381,7 @@ func (st *stage) freshen(ctx context.Context, coming int) error {
 func (st *stage) renew(ctx context.Context) error {
 	defer st.stream.pause()()
 	st.hangUp()
+	began := st.cluster.Now()
 	err := st.cluster.Renew(ctx)
 	if err != nil && ctx.Err() == nil { // these nodes have started before, so it may be chance
 		err = st.cluster.Renew(ctx)
@@ -385,6 +396,7 @@ func (st *stage) renew(ctx context.Context) error {
 		return err
 	}
 	st.firstCheck(ctx) // a later check says what fails
+	st.renewalTook = max(st.cluster.Now().Sub(began), 0)
 	return nil
 }
 

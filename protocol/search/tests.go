@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
+	"soak/internal/node/machine"
 )
 
 // This file plays the fixed sequences of Options.Tests. They share the nodes, and the restarts of
@@ -18,15 +19,27 @@ import (
 // testRecovery is how long the nodes have after a restart. Then the next steps say what is wrong.
 const testRecovery = 20 * time.Second
 
+// After mostVainWaits, a test no longer waits for a lag to pass. It has failed by then, and its
+// whole wave waits for it.
+const mostVainWaits = 2 * time.Second
+
+// testPace has less patience than a search, as each test with an old hang meets it again.
+func testPace() pace {
+	return pace{response: machine.Stretch(6 * time.Second), lag: machine.Stretch(2 * time.Second)}
+}
+
 // testCase is a Test that is fitted to the server.
 type testCase struct {
 	name    string
 	steps   sequence
 	numbers []int    // of the steps in the Test, from 1
-	lacking []string // the requests that were left out
+	lacking []string // the requests and configs that were left out
 	isAsked bool     // false if it only plays for SideBySide
+	cuts    int      // how often an upset without a known cause has cut it off
 	second  *play    // on the second server; nil until that has played it
 }
+
+func (c *testCase) area() string { return failure.AreaOf(c.name)[len(TestPrefix):] }
 
 // neededByArea has the requests without which the tests of an area would check nothing.
 var neededByArea = map[string][]kmsg.Key{
@@ -44,6 +57,7 @@ func (s *searcher) playTests(ctx context.Context) error {
 		offered := s.second.traits.versions[kmsg.JoinGroup]
 		s.second.traits.versions[kmsg.JoinGroup] = [2]int16{offered[0], firstWithMemberIDRequired - 1}
 	}
+	s.learnRefusedConfigs(ctx)
 	s.server.keepChangesApart(false)
 	byPlot, err := s.fitTests()
 	if err != nil {
@@ -66,8 +80,6 @@ func (s *searcher) playTests(ctx context.Context) error {
 		if s.isAsked(together.Test) || together.Outcome == failure.Fails {
 			s.report.Tries = append(s.report.Tries, together)
 		}
-		// What these tests have left behind must not meet the restarts of the next ones.
-		s.server.unwell = s.server.unwell || len(byPlot[plot]) > 0
 	}
 	return nil
 }
@@ -99,19 +111,18 @@ func (s *searcher) fitTests() (map[string][]*testCase, error) {
 func (s *searcher) fitTest(name string, steps sequence) *testCase {
 	c := &testCase{name: name, isAsked: s.isAsked(name)}
 	for i, given := range steps {
-		if fitted := s.offer.fit(given); fitted != nil {
+		fitted, lacking := s.offer.fit(given)
+		if fitted != nil {
 			c.steps, c.numbers = append(c.steps, fitted), append(c.numbers, i+1)
-		} else if !slices.Contains(c.lacking, given.kind.name()) {
-			c.lacking = append(c.lacking, given.kind.name())
 		}
+		c.lacking = slices.Compact(slices.Sorted(slices.Values(append(c.lacking, lacking...))))
 	}
 	return c
 }
 
 // whyUnplayable is "" if the server has all that a test needs.
 func (s *searcher) whyUnplayable(c *testCase) string {
-	area := failure.AreaOf(c.name)[len(TestPrefix):]
-	for _, key := range append([]kmsg.Key{kmsg.CreateTopics}, neededByArea[area]...) {
+	for _, key := range append([]kmsg.Key{kmsg.CreateTopics}, neededByArea[c.area()]...) {
 		if !s.offer.has(key) {
 			return "the server does not offer " + key.Name()
 		}
@@ -135,6 +146,9 @@ func (st *stage) countLasting(d *difference) {
 	st.mu.Lock()
 	defer st.mu.Unlock()
 	st.lasting[d.signature()]++
+	if got, want, isCode := d.codes(); isCode && want != 0 { // the step would fail anyway
+		st.lasting[d.step.kind.name()+" "+got.String()]++
+	}
 }
 
 // isLasting reports whether several tests have waited in vain for such a difference to pass. It is
@@ -146,12 +160,21 @@ func (st *stage) isLasting(d *difference) bool {
 	return st.lasting[d.signature()] >= enough
 }
 
-// keepChangesApart sends each change alone, or ends that. It is slow, but spares a server
-// that deadlocks between a change and another request.
-func (st *stage) keepChangesApart(isOn bool) {
+// isLastingCode reports whether the server has given an error that mostly passes for good, where
+// Kafka gives another.
+func (st *stage) isLastingCode(s *step, c code) bool {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	return st.lasting[s.kind.name()+" "+c.String()] > 0
+}
+
+// keepChangesApart sends each change of the controller alone, as a race between two of them would
+// make tests depend on each other. isStrict does so for all changes. That is slow, but spares a
+// server that deadlocks between them.
+func (st *stage) keepChangesApart(isStrict bool) {
 	if st.cluster.separation != nil {
-		st.cluster.separation.isOn.Store(isOn)
-		st.cluster.separation.isStrict.Store(isOn)
+		st.cluster.separation.isOn.Store(true)
+		st.cluster.separation.isStrict.Store(isStrict)
 		st.cluster.separation.openUntil.Store(0)
 	}
 }

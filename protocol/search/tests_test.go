@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
@@ -133,5 +134,46 @@ func TestAStopThatNoTestCausesAloneIsStillAFailure(t *testing.T) {
 	tries := searchStandIn(t, nodes, search.Options{Tests: asked[:20]}).Tries
 	if failed := withOutcome(tries, failure.Fails); !slices.Equal(failed, []string{search.SideBySide}) || len(withOutcome(tries, failure.Passes)) != 20 {
 		t.Errorf("%q fail, want only %s; %d of 20 pass", failed, search.SideBySide, len(withOutcome(tries, failure.Passes)))
+	}
+}
+
+func TestAnOldBugOfCreationFailsOnlyTheTestsOfTopics(t *testing.T) {
+	o := options(t, on(func(r *kmsg.CreateTopicsResponse) {
+		for i := range r.Topics {
+			r.Topics[i].NumPartitions++
+		}
+	}))
+	ofTopics, other := testsOf("topics/Metadata", "")[:1], testsOf("commits/OffsetFetch", "")[:1]
+	o.Tests = slices.Concat(ofTopics, other)
+	tries := run(t, o).Tries
+	if failed := withOutcome(tries, failure.Fails); !slices.Equal(failed, ofTopics) || !slices.Equal(withOutcome(tries, failure.Passes), other) {
+		t.Errorf("%q fail, want only %q; the tries are %+v", failed, ofTopics, tries)
+	}
+}
+
+func TestAConfigThatTheServerRefusesIsLeftOutAndNamed(t *testing.T) {
+	const config = "segment.jitter.ms"
+	o := options(t, func(_ *tampered, req kmsg.Request, resp kmsg.Response) error {
+		switch resp := resp.(type) {
+		case *kmsg.DescribeConfigsResponse:
+			for i := range resp.Resources {
+				isRefused := func(c kmsg.DescribeConfigsResponseResourceConfig) bool { return c.Name == config }
+				resp.Resources[i].Configs = slices.DeleteFunc(resp.Resources[i].Configs, isRefused)
+			}
+		case *kmsg.CreateTopicsResponse:
+			asked, _ := req.(*kmsg.CreateTopicsRequest)
+			isRefused := func(c kmsg.CreateTopicsRequestTopicConfig) bool { return c.Name == config }
+			if len(asked.Topics) > 0 && slices.ContainsFunc(asked.Topics[0].Configs, isRefused) {
+				resp.Topics[0].ErrorCode = kerr.InvalidConfig.Code
+			}
+		}
+		return nil
+	})
+	o.Tests = testsOf("", config)
+	for _, try := range run(t, o).Tries {
+		isNamed := slices.ContainsFunc(try.Symptoms, func(s failure.Symptom) bool { return s.Place == "the topic config "+config })
+		if !isNamed || try.EndedAt > 0 {
+			t.Errorf("want a test that names the config, and comes to its end: %+v", try)
+		}
 	}
 }

@@ -28,6 +28,7 @@ type traits struct {
 	sweep            time.Duration     // how often it looks for transactions that have timed out
 	defaults         map[string]string // of topics' configs
 	readOnly         []string          // of those
+	refusedConfigs   []string          // for a new topic; only fixed tests ask for these
 	ruled            []feature         // that it has, of those that only ruled sequences use
 	memberSession    time.Duration     // in groups of KIP-848 and share groups; 0: it does not say
 }

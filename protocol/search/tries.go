@@ -27,12 +27,15 @@ func (s *searcher) tryOf(c *testCase, p *play) failure.Try {
 		try.Add(lackingSymptom(request))
 	}
 	for _, seen := range p.found {
-		if seen.mayVary() {
+		at := slices.Index(c.steps, seen.step)
+		// The tests of topics judge their creation. Its old bugs must not fail all others.
+		isOfSetup := at < c.setupSteps() && at+1 < len(p.results) && !c.testsCreation()
+		if seen.mayVary() || isOfSetup {
 			continue
 		}
 		f := describe(seen, seen.steps.sent(seen.results))
 		f.Facts = seen.facts(f)
-		step := c.numbers[slices.Index(c.steps, seen.step)]
+		step := c.numbers[at]
 		try.Add(failure.Symptom{
 			Finding:  f.asFailure(seen.kindAsViolation()),
 			Place:    fmt.Sprint(step, " ", f.Request, " ", f.Field, " ", strings.Join(seen.keys, " ")),
@@ -97,9 +100,10 @@ func (f *Finding) asFailure(kind Harm) failure.Finding {
 	}
 }
 
-// lackingSymptom makes it a change if a build no longer offers a request.
+// lackingSymptom makes it a change if a build no longer offers a request or a config.
 func lackingSymptom(request string) failure.Symptom {
-	f := Finding{Harm: Harmless, Signature: request + ":not-offered", Sentence: request + " is not offered in a version that the test can send"}
+	signature := strings.ReplaceAll(request, " ", "-") + ":not-offered"
+	f := Finding{Harm: Harmless, Signature: signature, Sentence: request + " is not offered in a form that the test can send"}
 	f.Facts = failure.Facts{Title: request + " is not offered", Request: request}
 	return failure.Symptom{Finding: f.asFailure(Refused), Place: request, Value: "not offered"}
 }
