@@ -63,7 +63,7 @@ func TestLongAHuntFailsOnlyForWhatItsBaselineLacks(t *testing.T) {
 	dir = t.TempDir()
 	flags := []string{"--bug", "sequence-gap-accepted", "--bug", "end-keeps-epoch", "--baseline", "bug=sequence-gap-accepted"}
 	out, exit := hunt(flags...)
-	for more := 2; more > 0 && exit == 3; more-- { // tries add up, so a slow machine only needs further hunts
+	for more := 2; more > 0 && exit == 3; more-- { // the baseline's results are cached, so a slow machine only needs further hunts
 		out, exit = hunt(flags...)
 	}
 	var r huntreport.Result

@@ -17,7 +17,7 @@ hunt() {
 }
 
 mkdir "$out" || exit 2
-hunt probe 90s 1 commit-metadata-dropped
+hunt probe 2m 1 commit-metadata-dropped
 hunt search 3m 1 delete-records-inclusive
 hunt faults 30m 1 stale-commit-loaded
 for number in 1 2 3 4; do

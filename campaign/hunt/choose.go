@@ -56,8 +56,8 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	return t, true, nil
 }
 
-// choose takes the probe, the suite, the quick comparisons and repeats, and a quick search first, as
-// somebody may wait for them. Then come the other comparisons and repeats, the stalled runs, and
+// choose takes the probe, the suite, the quick comparisons and repeats, and a quick search first,
+// as somebody may wait for them. Then come the other comparisons and repeats, the stalled runs, and
 // the part that is most behind. It changes nothing.
 func (p *Plan) choose() *Task {
 	if probe := p.part(probePart); probe.today.begun == 0 && !p.isResting(probe) {

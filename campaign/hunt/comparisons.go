@@ -59,23 +59,33 @@ func (p *Plan) compare(record *track.Record, example *track.Sighting, bugs basel
 // compareByCopies is for a failure that its own test does not repeat. It may need the load around
 // it. So if several runs have found it, the baseline gets a copy of each.
 func (p *Plan) compareByCopies(c *comparison, record *track.Record, build string) {
-	origins := map[string]bool{}
+	origins := map[string]*track.Entry{}
 	for _, s := range record.Sightings {
 		if s.Run.Build == build && s.Run.Origin != "" {
-			origins[s.Run.Origin] = true
+			origins[s.Run.Origin] = s.Run
 		}
 	}
 	wasCopied := map[string]bool{}
 	for _, e := range p.ofBaseline() {
-		c.copied += btoi(origins[e.Origin] && e.IsWhole && !wasCopied[e.Origin])
-		wasCopied[e.Origin] = wasCopied[e.Origin] || e.IsWhole
+		origin := origins[e.Origin]
+		if origin == nil || !e.IsWhole {
+			continue
+		}
+		// Under faults, an old bug may have kept the failure's checker from a verdict.
+		if origin.Judged.Schedule == "" || e.SaysBeside(&origin.Observation, &record.Sought) == failure.Clean {
+			wasCopied[e.Origin] = true
+		}
 	}
-	c.standing = track.SetAside
-	if c.copied >= scoreboard.SightingsToConfirm {
+	if c.copied = len(wasCopied); len(origins) > 1 {
+		c.toCopy = p.copyOfRun(func(origin string) bool { return origins[origin] != nil && !wasCopied[origin] })
+	}
+	switch {
+	case c.copied >= scoreboard.SightingsToConfirm:
 		c.standing = track.Regression
-	} else if len(origins) > 1 {
+	case c.toCopy != nil, len(origins) > 1 && (record.Sought.Rank.IsGrave() || len(origins) >= scoreboard.SightingsToConfirm):
 		c.standing = track.NotCompared
-		c.toCopy = p.copyOfRun(func(origin string) bool { return origins[origin] && !wasCopied[origin] })
+	default:
+		c.standing = track.SetAside
 	}
 }
 

@@ -1,6 +1,6 @@
 // Package hunt divides a time among all that Soak can do to a server: the probe, the search, runs
-// under faults, and the sweeps. Beside a baseline, the suite comes first. `soak hunt` calls it. It is
-// no engine of its own: each run is an ordinary one, and package series decides when it is made.
+// under faults, and the sweeps. Beside a baseline, the suite comes first. `soak hunt` calls it. It
+// is no engine of its own: each run is an ordinary one, and package series decides when it is made.
 //
 //	server, err := hunt.Prepare(ctx, request, say) // starts nothing
 //	result, err := hunt.Run(ctx, server, runs, hunt.Options{Dir: dir, Time: time.Hour})
@@ -22,10 +22,10 @@
 //   - A run on the baseline changes nothing of what is known about the hunted server.
 //
 // Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, baseline.go,
-// runs.go, suite_run.go, reproduce.go, families.go and findings.go (one run); plan.go (the journal),
-// older.go (that of older releases), memory.go (its observations), standing.go (one failure in this
-// hunt), stalls.go, old_gaps.go, forget.go, folders.go; choose.go, suite.go, repeats.go and
-// comparisons.go (what comes next), excerpts.go (a shorter run to compare), weights.go (each part's
-// time), reduction.go (a run around a failure), progress.go (what a part has done), refusals.go;
-// listed.go and result.go (the result); local.go (Run), shards.go (Merge).
+// runs.go, suite_run.go, reproduce.go, families.go and findings.go (one run); plan.go (the
+// journal), older.go (that of older releases), memory.go (its observations), standing.go (one
+// failure in this hunt), stalls.go, old_gaps.go, forget.go, folders.go; choose.go, suite.go,
+// repeats.go and comparisons.go (what comes next), excerpts.go (a shorter run to compare),
+// weights.go (each part's time), reduction.go (a run around a failure), progress.go (what a part
+// has done), refusals.go; listed.go and result.go (the result); local.go (Run), shards.go (Merge).
 package hunt

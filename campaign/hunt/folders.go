@@ -11,6 +11,7 @@ import (
 	"soak/history/failure"
 	"soak/results"
 	"soak/results/listing"
+	"soak/results/scoreboard"
 	"soak/results/track"
 )
 
@@ -63,15 +64,16 @@ func (o *Outcome) isExample() bool {
 
 // hasExampleFor reports whether a kept run of the same build shows the same failure as a fresh
 // sighting, so that the fresh run need not be kept. A kept repeat follows an earlier build's run,
-// so it serves only for another repeat. An accepted run serves only for another accepted one, and
-// a long run for no excerpt.
+// so it serves only for another repeat. An accepted run serves only for another accepted one, a
+// long run for no excerpt, and a small loss for no large one.
 func (p *Plan) hasExampleFor(fresh *track.Sighting) bool {
 	isRepeat := func(s *track.Sighting) bool { return s.Run.Source == string(repeatPart) }
 	serves := func(kept track.Sighting) bool {
 		onlyKeptIsRepeat := isRepeat(&kept) && !isRepeat(fresh)
 		onlyKeptIsAccepted := p.isAccepted(&kept) && !p.isAccepted(fresh)
 		onlyFreshIsShort := fresh.Run.IsExcerpt && !kept.Run.IsExcerpt
-		if onlyKeptIsRepeat || onlyKeptIsAccepted || onlyFreshIsShort {
+		freshLosesMuchMore := scoreboard.IsMuchMore(fresh.Damage.Losses, kept.Damage.Losses)
+		if onlyKeptIsRepeat || onlyKeptIsAccepted || onlyFreshIsShort || freshLosesMuchMore {
 			return false
 		}
 		return kept.Run.Build == fresh.Run.Build && p.hasFolder(kept.Folder)

@@ -20,7 +20,8 @@ import (
 // testdata/histories.txt.gz has seeded hunts that the rules of 0.9.0 have made on a fake server,
 // with and without a baseline, with kills and with spoilt runs. Each line of their journals is
 // followed by a tab, the verdict after it, and each finding as name|presence|comparison|next
-// run|example. Beside a baseline, only what was old must stay so: the suite's rules decide the rest.
+// run|example. Beside a baseline, only what was old must stay so: the suite's rules decide the
+// rest.
 
 var recordedHistories = flag.String("histories", "testdata/histories.txt.gz", "the recorded hunts")
 

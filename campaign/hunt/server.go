@@ -16,6 +16,7 @@ import (
 	"soak/history"
 	"soak/internal/input/shard"
 	"soak/internal/kafka/kafkarelease"
+	"soak/results/known"
 	"soak/run/launch"
 	"soak/servers"
 )
@@ -47,6 +48,7 @@ type Server struct {
 
 	tested   *suite.Build // as the suite starts it
 	jobs     int          // as in Options
+	known    *known.File  // as in Options
 	baseline *Server      // may be nil
 	// adapt takes the settings of the hunted server out of its stored scenarios. It may be nil.
 	adapt func(*scenario.Scenario)

@@ -81,8 +81,9 @@ func bestExampleFirst(a, b *trackedFailure) int {
 	return cmp.Or(
 		trueFirst(a.compared.isRegression(), b.compared.isRegression()), // a proof must not be lost
 		trueFirst(a.canRepeat, b.canRepeat),
-		trueFirst(wasKept(a), wasKept(b)),           // its repeats count even if its folder is gone by now
-		trueFirst(isUnaccepted(a), isUnaccepted(b)), // it shows why the hunt fails
+		trueFirst(wasKept(a), wasKept(b)),                                             // its repeats count even if its folder is gone by now
+		trueFirst(isUnaccepted(a), isUnaccepted(b)),                                   // it shows why the hunt fails
+		trueFirst(a.compared.standing != track.Old, b.compared.standing != track.Old), // it has done more damage
 		trueFirst(a.compared.standing != track.SetAside, b.compared.standing != track.SetAside),
 		trueFirst(a.example.Run.IsExcerpt, b.example.Run.IsExcerpt), // it is the shorter test
 		cmp.Compare(len(b.compared.Here)+len(b.compared.Base), len(a.compared.Here)+len(a.compared.Base)),

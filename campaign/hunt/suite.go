@@ -41,7 +41,28 @@ func isRegression(f huntreport.Finding) bool {
 	return f.Comparison == track.Regression || f.Comparison == track.InNewFeature
 }
 
+func isUncompared(f huntreport.Finding) bool { return f.Comparison == track.NotCompared }
+
+// isLasting is true for a row that a clean try must not erase: one sighting of harm to data counts.
+func isLasting(f huntreport.Finding) bool {
+	harmsData := f.Rank == failure.Loss || f.Rank == failure.WrongData
+	return isRegression(f) || (isUncompared(f) && harmsData)
+}
+
 func (r *groupRun) isRed() bool { return slices.ContainsFunc(r.Rows, isRegression) }
+
+// clears reports whether a later result of its group takes the place of an old one. isOfSameBuilds
+// is for the old one.
+func (r *groupRun) clears(old *groupRun, isOfSameBuilds bool) bool {
+	isOpen := func(f huntreport.Finding) bool {
+		hasSameRank := func(other failure.Finding) bool { return other.Rank == f.Rank }
+		return isLasting(f) && (isRegression(f) || !slices.ContainsFunc(r.OnBaseline, hasSameRank))
+	}
+	if !r.isWhole {
+		return !old.isWhole && !slices.ContainsFunc(old.Rows, isLasting)
+	}
+	return r.isRed() || !isOfSameBuilds || !slices.ContainsFunc(old.Rows, isOpen)
+}
 
 func (r *groupRun) folders() (names []string) {
 	for _, row := range r.Rows {
@@ -63,8 +84,7 @@ func (m *memory) rememberGroup(t *Task, o *Outcome) (spare []string) {
 	}
 	m.book.Add(&track.Entry{Observation: failure.Observation{Findings: run.OnBaseline}, Began: run.began, Files: m.baselineFiles})
 	m.groups = slices.DeleteFunc(m.groups, func(old *groupRun) bool {
-		isSettled := run.isWhole && (run.isRed() || !m.isOfBothBuilds(old))
-		isReplaced := old.group == run.group && (isSettled || !old.isRed())
+		isReplaced := old.group == run.group && run.clears(old, m.isOfBothBuilds(old))
 		if isReplaced {
 			spare = append(spare, old.folders()...)
 		}
@@ -78,7 +98,7 @@ func (m *memory) rememberGroup(t *Task, o *Outcome) (spare []string) {
 // on another build come first.
 func (p *Plan) dueGroups() (due []string) {
 	for i, group := range suite.Groups()[1:] {
-		isDone := slices.ContainsFunc(p.groups, func(r *groupRun) bool { return r.group == group && r.isWhole && p.isOfBothBuilds(r) })
+		isDone := slices.ContainsFunc(p.groups, func(r *groupRun) bool { return r.group == group && p.hasCompared(r) })
 		if !isDone && (p.Shard.Takes(uint64(i)) || p.wasRed(group)) {
 			due = append(due, group)
 		}
@@ -87,8 +107,23 @@ func (p *Plan) dueGroups() (due []string) {
 	return due
 }
 
+// hasCompared is false for a group with tests in doubt, unless it fails the hunt anyway. The suite
+// leaves such tests once it is red, and that regression may be accepted by now.
+func (p *Plan) hasCompared(r *groupRun) bool {
+	open := slices.DeleteFunc(slices.Clone(r.Rows), func(row huntreport.Finding) bool { return p.whoAcceptsRow(&row) != "" })
+	isInDoubt := slices.ContainsFunc(open, isUncompared) && !slices.ContainsFunc(open, isRegression)
+	return r.isWhole && p.isOfBothBuilds(r) && !isInDoubt
+}
+
+func (p *Plan) whoAcceptsRow(row *huntreport.Finding) string {
+	if by := p.Known.AcceptGap(row.ID, "", p.now()); by != "" && strings.HasPrefix(row.ID, scoreboard.NoVerdictID) {
+		return by
+	}
+	return p.whoAccepts(&track.Sighting{Finding: row.Finding, Run: &track.Entry{}})
+}
+
 func (p *Plan) wasRed(group string) bool {
-	return slices.ContainsFunc(p.groups, func(r *groupRun) bool { return r.group == group && r.isRed() })
+	return slices.ContainsFunc(p.groups, func(r *groupRun) bool { return r.group == group && slices.ContainsFunc(r.Rows, isLasting) })
 }
 
 // nextOfSuite gives the suite a third of the hunt. A later hunt on the same builds goes on with it.
@@ -113,7 +148,7 @@ func (p *Plan) suiteFindings() (all []huntreport.Finding) {
 		for _, row := range run.Rows {
 			switch {
 			case p.isOfBothBuilds(run):
-			case !isRegression(row):
+			case !isLasting(row):
 				continue
 			case p.baseline != nil:
 				row.Presence, row.Progress = track.Unsure, huntreport.NotTried
@@ -131,7 +166,7 @@ func (p *Plan) suiteFindings() (all []huntreport.Finding) {
 				row.Folder = ""
 			}
 			row.FirstSeen = run.began
-			row.Accepted = p.whoAccepts(&track.Sighting{Finding: row.Finding, Run: &track.Entry{}})
+			row.Accepted = p.whoAcceptsRow(&row)
 			all = append(all, row)
 		}
 	}

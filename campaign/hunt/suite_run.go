@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"soak/campaign/child"
 	"soak/campaign/clusters"
@@ -28,20 +30,25 @@ func (s *Server) runSuite(ctx context.Context, runs child.Runner, t Task) Outcom
 	}
 	board, err := suite.Run(ctx, suite.Options{
 		Tests: tests, Build: s.tested, Base: s.baseline.tested, Board: scoreboard.Board{Baseline: "the baseline"},
-		Runs: runs, Jobs: s.jobs, Work: filepath.Join(runs.Out, baselineFolder, "suite"),
+		Accepted: scoreboard.Acceptance{File: s.known, Now: time.Now()},
+		Runs:     runs, Jobs: s.jobs, Work: filepath.Join(runs.Out, baselineFolder, "suite"),
 		Cache: filepath.Join(filepath.Dir(runs.Out), suite.CacheFolder), // gates with the same --out share it
 		Say: func(format string, args ...any) {
 			runs.Watch(child.Progress{Type: "phase", Phase: strings.Join(strings.Fields(fmt.Sprintf(format, args...)), " ")})
 		},
 	})
-	o := outcomeOfBoard(board, s.baseline.digests.Release == s.digests.Release)
+	o := outcomeOfBoard(board, &t, s.baseline.digests.Release == s.digests.Release)
+	if ctx.Err() == nil { // the hunt's end only leaves the group to the next hunt
+		o.Suite.noteUnfinished(t.Group, board.WhyUnfinished())
+	}
 	if err == nil || o.Verdict == listing.Violated {
 		return o
 	}
-	isOfBaseline := errors.Is(err, suite.ErrOnBaseline)
+	isOfBaseline, result := errors.Is(err, suite.ErrOnBaseline), o.Suite
 	if o = without(listing.HarnessFailed, err); isOfBaseline {
 		o.Verdict = listing.Inconclusive
 	}
+	o.Suite = result
 	if t.Part == probePart { // it comes first, so it shows whether both builds start at all
 		if o.Trouble = clusters.TroubleOf(err); isOfBaseline {
 			o.Trouble.Code = exitcode.Usage
@@ -50,17 +57,34 @@ func (s *Server) runSuite(ctx context.Context, runs child.Runner, t Task) Outcom
 	return o
 }
 
+// noteUnfinished gives a group that lacks results a row, so that the hunt cannot hold without them.
+func (r *suiteResult) noteUnfinished(group, why string) {
+	if why == "" || slices.ContainsFunc(r.Rows, isUncompared) {
+		return
+	}
+	row := huntreport.Finding{Parts: []string{string(suitePart)}}
+	row.ID, row.Rank = scoreboard.NoVerdictID+":"+group, failure.UnknownHarm
+	row.Sentence, row.Facts.Title = why, "The tests of "+group+" have not compared the builds"
+	row.Presence, row.Comparison = track.FirstSeen, track.NotCompared
+	r.Rows = append(r.Rows, row)
+}
+
 var comparisonsOfStandings = map[scoreboard.Standing]track.Comparison{
 	scoreboard.Worse: track.Regression, scoreboard.Unconfirmed: track.NotCompared, scoreboard.SetAside: track.SetAside,
 	scoreboard.Blind: track.SetAside, scoreboard.Same: track.Old, scoreboard.Fixed: track.Old,
+	scoreboard.Accepted: track.NotCompared,
 }
 
 // outcomeOfBoard leaves out the harmless changes if only the settings of the two builds differ, as
-// settings are meant to change responses, and may switch a feature off.
-func outcomeOfBoard(b *scoreboard.Board, hasSameFiles bool) Outcome {
+// settings are meant to change responses, and may switch a feature off. Only the probe must have a
+// test that judges: a young baseline may be too unsteady for all tests of another group.
+func outcomeOfBoard(b *scoreboard.Board, t *Task, hasSameFiles bool) Outcome {
 	o := Outcome{Verdict: listing.Holds, Suite: &suiteResult{Tests: b.Judged(), OnBaseline: b.FailuresOfBase()}}
-	if why := b.WhyInconclusive(); why != "" && b.Offered() > 0 {
-		o.Verdict, o.Why = listing.Inconclusive, why
+	if o.Why = b.WhyUnfinished(); t.Part == probePart && b.Offered() > 0 {
+		o.Why = b.WhyInconclusive()
+	}
+	if o.Why != "" {
+		o.Verdict = listing.Inconclusive
 	}
 	for _, section := range b.Sections() {
 		for _, row := range section.Rows {
@@ -68,13 +92,27 @@ func outcomeOfBoard(b *scoreboard.Board, hasSameFiles bool) Outcome {
 			if hasSameFiles && isMereChange {
 				continue
 			}
-			found := findingOfRow(row, section.Standing)
-			if o.Suite.Rows = append(o.Suite.Rows, found); isRegression(found) {
-				o.Verdict, o.Why = listing.Violated, ""
-			}
+			o.Suite.Rows = append(o.Suite.Rows, findingsOfRow(row, section.Standing)...)
 		}
 	}
+	if slices.ContainsFunc(o.Suite.Rows, isRegression) {
+		o.Verdict, o.Why = listing.Violated, ""
+	}
 	return o
+}
+
+// findingsOfRow has one for each test without a verdict, as an entry of a known file must not
+// accept that of another test.
+func findingsOfRow(row *scoreboard.Row, standing scoreboard.Standing) (all []huntreport.Finding) {
+	if row.ID != scoreboard.NoVerdictID {
+		return []huntreport.Finding{findingOfRow(row, standing)}
+	}
+	for _, test := range row.Tests {
+		own := *row
+		own.ID, own.Tests = row.ID+":"+test, []string{test}
+		all = append(all, findingOfRow(&own, standing))
+	}
+	return all
 }
 
 func findingOfRow(row *scoreboard.Row, standing scoreboard.Standing) huntreport.Finding {
@@ -83,9 +121,6 @@ func findingOfRow(row *scoreboard.Row, standing scoreboard.Standing) huntreport.
 	found.Evidence = "in " + row.Where() + ": " + row.Count
 	if row.OnBase != "" {
 		found.Evidence += "; the baseline has: " + words.Shorten(row.OnBase, sentenceLength)
-	}
-	if row.ID == scoreboard.NoVerdictID { // an entry of a known file must not accept that of every test
-		found.ID += ":" + row.Tests[0]
 	}
 	switch {
 	case row.IsNewFeature:

@@ -8,8 +8,10 @@ import (
 
 	"soak/campaign/suite"
 	"soak/history/failure"
+	"soak/results/huntreport"
 	"soak/results/listing"
 	"soak/results/scoreboard"
+	"soak/results/track"
 )
 
 // runGroup judges a real board. The probe's bugs are those of probePart, and the last group has
@@ -35,7 +37,7 @@ func (s *fakeServer) runGroup(t *Task) Outcome {
 			}
 		}
 	}
-	o := outcomeOfBoard(board, s.baseline.hasSameFiles)
+	o := outcomeOfBoard(board, t, s.baseline.hasSameFiles)
 	o.Build, o.Settings, o.Took = s.build, s.settings, s.lengthOf(t)
 	return o
 }
@@ -95,5 +97,44 @@ func TestAChangedResponseIsARegressionUnlessOnlyTheSettingsDiffer(t *testing.T) 
 		s := withBaseline(t, bugsByPart{probePart: {changed}}, nil)
 		s.baseline.hasSameFiles = hasSameFiles
 		s.wantComparisons(s.hunt(tenMinutes), want)
+	}
+}
+
+func TestASmallLossOfTheBaselineExcusesNoLargeOneThatComesLater(t *testing.T) {
+	losing := func(records int64) bugsByPart {
+		loss := lossAfter("kill")
+		loss.Damage.Losses = records
+		return bugsByPart{defaultPart: {loss}}
+	}
+	s := withBaseline(t, losing(1), losing(1))
+	s.wantComparisons(s.hunt(time.Hour), "holds: records-lost after kill old")
+	s.bugs = losing(100_000)
+	s.wantComparisons(s.hunt(2*time.Hour), "violated: records-lost after kill new")
+}
+
+func TestOnlyTheBaselineOrAnotherBuildClearsALossThatLacksItsComparison(t *testing.T) {
+	loss := lossAfter("kill")
+	old := &groupRun{}
+	old.Rows = []huntreport.Finding{{Finding: loss}}
+	old.Rows[0].Comparison = track.NotCompared
+	clean, alsoOnBaseline := &groupRun{isWhole: true}, &groupRun{isWhole: true}
+	alsoOnBaseline.OnBaseline = []failure.Finding{loss}
+	if clean.clears(old, true) || new(groupRun).clears(old, false) {
+		t.Error("a clean try of the same builds, or an interrupted one of others, has erased the loss")
+	}
+	if !alsoOnBaseline.clears(old, true) || !clean.clears(old, false) {
+		t.Error("the loss stays, although the baseline has it, or another build has passed")
+	}
+}
+
+func TestAGroupMayLackASteadyTestButNoResult(t *testing.T) {
+	task := &Task{Part: suitePart, Group: "faults/groups"}
+	for standing, holds := range map[scoreboard.Standing]bool{scoreboard.SetAside: true, scoreboard.NotRun: false} {
+		board := &scoreboard.Board{Baseline: "the baseline", Tests: []*scoreboard.Test{{Name: "faults/groups/one", Standing: standing}}}
+		o := outcomeOfBoard(board, task, false)
+		o.Suite.noteUnfinished(task.Group, board.WhyUnfinished())
+		if (o.Verdict == listing.Holds) != holds || slices.ContainsFunc(o.Suite.Rows, isUncompared) == holds {
+			t.Errorf("with a test that is %s, the group is %s, with the rows %+v", standing, o.Verdict, o.Suite.Rows)
+		}
 	}
 }

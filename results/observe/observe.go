@@ -59,7 +59,8 @@ func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) f
 	return o
 }
 
-// withProbe takes what a run's probe has observed itself, which tells the versions of a check apart.
+// withProbe takes what a run's probe has observed itself, which tells the versions of a check
+// apart.
 func withProbe(o failure.Observation, probe *failure.Observation, r *checkers.Report) failure.Observation {
 	others := slices.DeleteFunc(o.Findings, func(f failure.Finding) bool { return f.Check() != "" })
 	o.Findings, o.Judged, o.Gaps = slices.Concat(probe.Findings, others), probe.Judged, slices.Clone(probe.Gaps)

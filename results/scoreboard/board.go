@@ -130,7 +130,7 @@ func gapOf(test string) string { return NoVerdictID + ":" + test }
 
 // Judge gives each test its standing and its next try, and the board its verdict.
 func (b *Board) Judge(accepted Acceptance) {
-	harmsOfBase := b.harmsOfBase()
+	harmsOfBase, noise := b.harmsOfBase(), b.noise()
 	for _, t := range b.Tests {
 		t.Standing, t.Why, t.Evidence, t.Next = NotRun, "", nil, Tested
 		switch {
@@ -138,7 +138,8 @@ func (b *Board) Judge(accepted Acceptance) {
 		case b.Baseline == "":
 			t.judgeAlone(accepted)
 		default:
-			c := comparison{Test: t, canTryBase: b.CanTryBase, accepted: accepted, harmsInArea: harmsOfBase[failure.AreaOf(t.Name)]}
+			c := comparison{Test: t, canTryBase: b.CanTryBase, accepted: accepted, noise: noise}
+			c.harmsInArea = harmsOfBase[failure.AreaOf(t.Name)]
 			c.judge()
 		}
 	}
@@ -182,6 +183,15 @@ func (b *Board) IsRed() bool { return b.count(Fails, Worse) > 0 }
 
 // WhyInconclusive is "" if the tests that have judged the build are all that could.
 func (b *Board) WhyInconclusive() string {
+	why := b.WhyUnfinished()
+	if why == "" && b.Judged() == 0 {
+		return "no test could judge this build"
+	}
+	return why
+}
+
+// WhyUnfinished is "" if another gate could not be expected to say more.
+func (b *Board) WhyUnfinished() string {
 	switch {
 	case b.Cut != "":
 		return b.Cut
@@ -189,8 +199,6 @@ func (b *Board) WhyInconclusive() string {
 		return plural(b.count(NotRun, Unconfirmed), "test") + " could not be run, or not be confirmed"
 	case b.count(Undecided) > 0:
 		return plural(b.count(Undecided), "test") + " had no verdict"
-	case b.Judged() == 0:
-		return "no test could judge this build"
 	}
 	if group := b.spoiltGroup(); group != "" {
 		return "a busy machine, or a failure of Soak, has spoilt most tests in " + group

@@ -27,7 +27,9 @@ type comparison struct {
 	canTryBase  bool
 	accepted    Acceptance
 	harmsInArea []failure.Rank // of the baseline, in any test
-	base        []failure.Try  // those of Test.Base that count
+	noise       noise
+	base        []failure.Try // those of Test.Base that count
+	noisyFrom   int           // the step
 }
 
 // Compare gives a test that is on no board its standing and its next try. harmsOfBase are those
@@ -63,6 +65,7 @@ func (c *comparison) judge() {
 		return
 	}
 	c.base = c.comparableBase()
+	c.noisyFrom = c.noise.firstStep(slices.Concat(c.base, c.Tries))
 	isFlaky := differFromEachOther(c.base)
 	newsOf := func(try *failure.Try) []failure.Symptom { return c.newsOf(try, isFlaky) }
 	c.Evidence = gather(c.Tries, newsOf)
@@ -79,6 +82,8 @@ func (c *comparison) judge() {
 		c.Standing = Accepted
 	case isFlaky:
 		c.Standing, c.Why = SetAside, "the baseline differs from itself"
+	case c.noisyFrom != noStep:
+		c.Standing, c.Why = SetAside, "it has met a failure that comes and goes in other tests of the baseline"
 	default:
 		c.judgeWithoutNews()
 	}
@@ -132,7 +137,7 @@ func (c *comparison) judgeWithoutNews() {
 func (c *comparison) newsOf(try *failure.Try, isFlaky bool) []failure.Symptom {
 	var news []failure.Symptom
 	for _, s := range try.Symptoms {
-		isChange := !isFlaky && c.hasReached(&s) && c.isChanged(&s)
+		isChange := !isFlaky && s.Step < c.noisyFrom && c.hasReached(&s) && c.isChanged(&s)
 		if isChange || c.isNewHarmToData(&s) || c.doesMoreHarm(&s) {
 			news = append(news, s)
 		}
@@ -180,15 +185,22 @@ func (c *comparison) isNewHarmToData(s *failure.Symptom) bool {
 }
 
 // doesMoreHarm reports whether a grave symptom is worse than all that the baseline has done in this
-// test, or loses much more.
+// test, or loses much more. If the baseline has no verdict here, its whole area stands for it.
 func (c *comparison) doesMoreHarm(s *failure.Symptom) bool {
 	var worst failure.Rank
 	var mostLost int64
+	if !slices.ContainsFunc(c.base, func(try failure.Try) bool { return try.Outcome != failure.Undecided }) {
+		worst = slices.Max(append([]failure.Rank{worst}, c.harmsInArea...))
+	}
 	for _, old := range symptomsOf(c.base) {
 		worst, mostLost = max(worst, old.Rank), max(mostLost, old.Damage.Losses)
 	}
-	losesMuchMore := mostLost > 0 && s.Damage.Losses >= muchMoreDamage*mostLost
-	return losesMuchMore || (s.Rank.IsGrave() && s.Rank > worst)
+	return IsMuchMore(s.Damage.Losses, mostLost) || (s.Rank.IsGrave() && s.Rank > worst)
+}
+
+// IsMuchMore reports whether an old loss of records is too small to excuse a new one.
+func IsMuchMore(lost, lostBefore int64) bool {
+	return lostBefore > 0 && lost >= muchMoreDamage*lostBefore
 }
 
 // onBase is the baseline's response, or failure, at the place of a symptom, or at least in its

@@ -1,6 +1,7 @@
 package scoreboard
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -276,4 +277,58 @@ func TestAnUnchangedFlakyServerIsSeldomRed(t *testing.T) {
 		t.Errorf("%d of %d gates are red, want at most %d", red, gates, mostRed)
 	}
 	t.Logf("%d of %d gates are red", red, gates)
+}
+
+func TestARaceOfTheBaselineIsNoNewsUnlessItSpreads(t *testing.T) {
+	earlier := symptom("Produce", "refused", failure.FailingRequest)
+	earlier.Step = 1
+	for name, c := range map[string]struct {
+		struck int // tests that pass on the baseline
+		shows  failure.Try
+		want   Standing
+	}{
+		"it strikes a few other tests":   {3, hanging, SetAside},
+		"it strikes most tests":          {30, hanging, Worse},
+		"another failure comes before":   {1, showing(earlier, hanging.Symptoms[0]), Worse},
+		"data is lost after it":          {1, showing(hanging.Symptoms[0], losing(1).Symptoms[0]), Worse},
+		"another failure comes, instead": {1, refusing, Worse},
+	} {
+		const tests, unsteady = 40, 4
+		b := &Board{Server: "mine", Baseline: "the base", CanTryBase: true}
+		for i := range tests {
+			b.Tests = append(b.Tests, &Test{Name: fmt.Sprint("sequences/records/", i)})
+		}
+		play(t, b, Acceptance{}, func(test *Test, on Build, number int) failure.Try {
+			at := slices.Index(b.Tests, test)
+			switch {
+			case on == Base && at >= tests-unsteady && number == 0:
+				return hanging
+			case on == Tested && at < c.struck:
+				return c.shows
+			}
+			return passing
+		})
+		if got := b.Tests[0].Standing; got != c.want {
+			t.Errorf("%s: the test is %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestWithoutAVerdictOfTheBaselineOnlyHarmThatIsNewInTheAreaCounts(t *testing.T) {
+	for elsewhere, want := range map[*failure.Try]Standing{new(losing(1)): Blind, &passing: Worse} {
+		test := &Test{Name: "faults/writes/one"}
+		b := &Board{Server: "mine", Baseline: "the base", CanTryBase: true, Tests: []*Test{test, {Name: "faults/writes/other"}}}
+		play(t, b, Acceptance{}, func(tried *Test, on Build, _ int) failure.Try {
+			switch {
+			case tried != test:
+				return *elsewhere
+			case on == Base:
+				return undecided
+			}
+			return losing(1)
+		})
+		if test.Standing != want {
+			t.Errorf("beside a test that %s, it is %s, want %s", elsewhere.Outcome, test.Standing, want)
+		}
+	}
 }

@@ -91,7 +91,8 @@ func (b *Board) rowsOf(standing Standing, evidenceOf func(*Test) []Evidence) []*
 
 // isBetterThan prefers the example that does more harm, repeats more often, or needs fewer steps.
 func (e *Evidence) isBetterThan(other *Evidence) bool {
-	return cmp.Or(cmp.Compare(e.Rank, other.Rank), e.Seen-other.Seen, other.Step-e.Step) > 0
+	byHarm := cmp.Or(cmp.Compare(e.Rank, other.Rank), cmp.Compare(e.Damage.Losses, other.Damage.Losses))
+	return cmp.Or(byHarm, e.Seen-other.Seen, other.Step-e.Step) > 0
 }
 
 func (b *Board) rowOf(t *Test, e Evidence) *Row {

@@ -1,0 +1,74 @@
+package scoreboard
+
+import (
+	"math"
+	"slices"
+
+	"soak/history/failure"
+)
+
+// A race in the baseline, such as a topic that is sometimes lost, strikes any test. Among hundreds
+// of tests, some then meet it four times on one build and never on the other. So such a failure is
+// judged by the number of tests that it strikes, and not in each of them.
+
+const (
+	// leastUnsteady tests of the baseline must have a failure in some tries only.
+	leastUnsteady = 3
+	// spreading is the factor by which a failure may strike more tests than in the baseline.
+	spreading = 2
+)
+
+// noise has the ids of the failures that come and go in the baseline, and have not spread.
+type noise map[string]bool
+
+func (b *Board) noise() noise {
+	unsteady, inBase, inTested := map[string]int{}, map[string]int{}, map[string]int{}
+	for _, t := range b.Tests {
+		for id, tries := range countTriesByID(t.Base) {
+			inBase[id]++
+			if tries < len(t.Base) {
+				unsteady[id]++
+			}
+		}
+		for id := range countTriesByID(t.Tries[:min(len(t.Tries), 1)]) {
+			inTested[id]++
+		}
+	}
+	found := noise{}
+	for id, tests := range unsteady {
+		found[id] = tests >= leastUnsteady && inTested[id] <= spreading*inBase[id]
+	}
+	return found
+}
+
+func countTriesByID(tries []failure.Try) map[string]int {
+	counts := map[string]int{}
+	for _, try := range tries {
+		isCounted := map[string]bool{}
+		for _, s := range try.Symptoms {
+			if !isCounted[s.ID] {
+				isCounted[s.ID] = true
+				counts[s.ID]++
+			}
+		}
+	}
+	return counts
+}
+
+// noStep is after all steps of a test.
+const noStep = math.MaxInt
+
+// firstStep is the earliest one at which the noise has struck some of the tries, and not all. What
+// follows may be its result. Harm to data is never taken for noise.
+func (n noise) firstStep(tries []failure.Try) int {
+	first := noStep
+	for _, s := range symptomsOf(tries) {
+		lacksIt := func(try failure.Try) bool {
+			return !slices.ContainsFunc(try.Symptoms, func(other failure.Symptom) bool { return other.ID == s.ID && other.Place == s.Place })
+		}
+		if n[s.ID] && s.Step > 0 && !s.HarmsData() && slices.ContainsFunc(tries, lacksIt) {
+			first = min(first, s.Step)
+		}
+	}
+	return first
+}
