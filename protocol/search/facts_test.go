@@ -130,7 +130,8 @@ func searchWithLateHang(t *testing.T, confirm time.Duration) *search.Report {
 			}
 			written := &r.Topics[0].Partitions[0]
 			written.BaseOffset += 5
-			hasWrongOffset = hasWrongOffset || written.ErrorCode == 0
+			isOfSequence := !strings.HasPrefix(r.Topics[0].Topic, "soak-check-")
+			hasWrongOffset = hasWrongOffset || (isOfSequence && written.ErrorCode == 0)
 		},
 	}
 	slowReport := func(search.Finding) { time.Sleep(time.Minute) } // on the bubble's clock
