@@ -53,6 +53,11 @@ func TestOneOwner(t *testing.T) {
 			s.assigns(4, bySync, "c", 2, 1).Outcome = history.Unknown
 		}), judge.Holds, "", ""},
 		{"no rebalance", func(s groupStory) { s.assigns(1, bySync, "a", 1, 0); s.assigns(1, bySync, "b", 1, 1) }, judge.Inconclusive, "no group rebalanced", ""},
+		{"no rebalance in a small test", func(s groupStory) {
+			s.Run.TimeLimit = judgetest.Second
+			s.assigns(1, bySync, "a", 1, 0)
+			s.assigns(1, bySync, "b", 1, 1)
+		}, judge.Holds, "0 rebalances", ""},
 		{"one member at a time", rebalanced(bySync, func(groupStory) {}), judge.NotApplicable, "two members", ""},
 		{"a killed runner", func(s groupStory) { static("i", "i")(s); s.cut() }, judge.Inconclusive, endsEarly, ""},
 	})

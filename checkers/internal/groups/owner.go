@@ -138,7 +138,7 @@ func (c *oneOwner) Finish() judge.Verdict {
 	if attemptsMissing(c.Shared) {
 		missing = append(missing, endsEarly)
 	}
-	if c.rebalances.Count == 0 {
+	if c.rebalances.Count == 0 && c.Run.TimeLimit == 0 { // a small test asks for no rebalance
 		missing = append(missing, "no group rebalanced")
 	}
 	v := c.Verdict(c.checked, "assignments", fmt.Sprintf("no partition had two owners, through %s", judge.Plural(c.rebalances.Count, "rebalance")), missing)
