@@ -275,7 +275,8 @@ func (a *admin) whyNotServing(ctx context.Context, down int32) string {
 		for _, topic := range m.Topics.Sorted() {
 			for _, p := range topic.Partitions.Sorted() {
 				inSync := slices.DeleteFunc(p.ISR, func(node int32) bool { return node == down })
-				if p.Err != nil || p.Leader < 0 || p.Leader == down || len(inSync) < min(2, len(p.Replicas)) {
+				hasLeader := p.Err == nil && p.Leader >= 0 && p.Leader != down
+				if !hasLeader || len(inSync) < min(2, len(p.Replicas)) {
 					return fmt.Errorf("%s-%d is unavailable", p.Topic, p.Partition)
 				}
 			}

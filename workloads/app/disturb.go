@@ -213,8 +213,7 @@ func (r *trial) stopNode(a *attempt, node int32, target string, stop func() (res
 // without it. In production, a node may stay away for hours.
 func (r *trial) awaitFailover(a *attempt, node int32, target string) error {
 	if why := r.admin.whyNotServing(r.ctx, node); why != "" {
-		warning := fmt.Sprintf("its failover was not tested in fault %d, as %s without the node", a.fault.ID, why)
-		r.app.Warnings = append(r.app.Warnings, warning)
+		r.reportUntestedFailover(a.fault.ID, why)
 		return nil
 	}
 	if r.unburied {
@@ -224,4 +223,18 @@ func (r *trial) awaitFailover(a *attempt, node int32, target string) error {
 	}
 	r.env.Say("the cluster serves without the node, and the application does not: waiting up to %s (--patience)", round(r.patience()))
 	return r.orRestart(fmt.Sprintf("while a node was down, in fault %d (%s)", a.fault.ID, target), time.Now(), r.works)
+}
+
+// reportUntestedFailover is a gap, unless the application has only one address and so no other node
+// to turn to.
+func (r *trial) reportUntestedFailover(fault int, why string) {
+	what := fmt.Sprintf("failover was not tested in fault %d, as %s without the node", fault, why)
+	if r.behindGateway() {
+		r.app.Warnings = append(r.app.Warnings, "its "+what)
+		return
+	}
+	r.env.Gap(history.Gap{
+		Name: "app:failover", What: "the application's " + what,
+		Advice: "give each topic three replicas, and see that the cluster fails over within " + failoverWithin.String(),
+	})
 }
