@@ -166,7 +166,8 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 		return nil, why
 	}
 	hadItsOneRun := part.share == 0 && part.today.begun > 0
-	if part.name == repeatPart || part.name == comparePart || part.name == suitePart || hadItsOneRun {
+	isChosenElsewhere := part.name == repeatPart || part.name == comparePart || part.name == suitePart
+	if isChosenElsewhere || hadItsOneRun {
 		return nil, ""
 	}
 	t = &Task{Part: part.name, Seed: p.nextSeed(part), Avoid: part.today.avoids, needs: part.needs()}

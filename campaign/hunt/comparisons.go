@@ -14,9 +14,9 @@ import (
 // This file compares a failure that the hunt has found with the baseline. Its repeat is a test like
 // those of the suite, so package scoreboard says which build tries next, and what the tries mean.
 
-// comparison is how a failure stands against the baseline.
-type comparison struct {
-	track.Tries
+// baselineComparison is how a failure stands against the baseline.
+type baselineComparison struct {
+	track.TriesOnBothBuilds
 	standing track.Comparison
 	next     scoreboard.Build
 	// byList says that the list of Kafka's bugs has decided it.
@@ -27,13 +27,13 @@ type comparison struct {
 	toCopy *Task
 }
 
-func (c *comparison) isRegression() bool {
+func (c *baselineComparison) isRegression() bool {
 	return c.standing == track.Regression || c.standing == track.InNewFeature
 }
 
 // compare never excuses a grave failure by the list of known bugs, as it may only look like one.
-func (p *Plan) compare(record *track.Record, example *track.Sighting, bugs baselineBugs) comparison {
-	c := comparison{Tries: record.Tries(example, p.baselineFiles)}
+func (p *Plan) compare(record *track.Record, example *track.Sighting, bugs baselineBugs) baselineComparison {
+	c := baselineComparison{TriesOnBothBuilds: record.Tries(example, p.baselineFiles)}
 	test := scoreboard.Test{Tries: c.Here, Base: c.Base}
 	test.Compare(c.HarmsOfBase)
 	sought, isOnBaseline := &record.Sought, track.CountFailed(c.Base) > 0
@@ -58,7 +58,7 @@ func (p *Plan) compare(record *track.Record, example *track.Sighting, bugs basel
 
 // compareByCopies is for a failure that its own test does not repeat. It may need the load around
 // it. So if several runs have found it, the baseline gets a copy of each.
-func (p *Plan) compareByCopies(c *comparison, record *track.Record, build string) {
+func (p *Plan) compareByCopies(c *baselineComparison, record *track.Record, build string) {
 	origins := map[string]*track.Entry{}
 	for _, s := range record.Sightings {
 		if s.Run.Build == build && s.Run.Origin != "" {
@@ -76,7 +76,8 @@ func (p *Plan) compareByCopies(c *comparison, record *track.Record, build string
 			wasCopied[e.Origin] = true
 		}
 	}
-	if c.copied = len(wasCopied); len(origins) > 1 {
+	c.copied = len(wasCopied)
+	if len(origins) > 1 {
 		c.toCopy = p.copyOfRun(func(origin string) bool { return origins[origin] != nil && !wasCopied[origin] })
 	}
 	switch {

@@ -25,7 +25,8 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	if err != nil {
 		return nil, err
 	}
-	limits.IsBusy, s.jobs, s.known = machine.IsBusy, o.Jobs, o.Known
+	limits.IsBusy = machine.IsBusy
+	s.jobs, s.known = o.Jobs, o.Known
 	p := newPlan(o, time.Now)
 	p.stopped = func() bool { return ctx.Err() != nil }
 	p.sleep = func(pause time.Duration) { _ = concurrent.Sleep(ctx, pause) } // the plan asks whether it was stopped

@@ -18,7 +18,7 @@ type trackedFailure struct {
 	example track.Sighting
 	// canRepeat is false if the example's folder is gone.
 	canRepeat bool
-	compared  comparison // zero without a baseline
+	compared  baselineComparison // zero without a baseline
 	standing  listing.Standing
 }
 

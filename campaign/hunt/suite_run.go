@@ -45,12 +45,14 @@ func (s *Server) runSuite(ctx context.Context, runs child.Runner, t Task) Outcom
 		return o
 	}
 	isOfBaseline, result := errors.Is(err, suite.ErrOnBaseline), o.Suite
-	if o = without(listing.HarnessFailed, err); isOfBaseline {
+	o = without(listing.HarnessFailed, err)
+	if isOfBaseline {
 		o.Verdict = listing.Inconclusive
 	}
 	o.Suite = result
 	if t.Part == probePart { // it comes first, so it shows whether both builds start at all
-		if o.Trouble = clusters.TroubleOf(err); isOfBaseline {
+		o.Trouble = clusters.TroubleOf(err)
+		if isOfBaseline {
 			o.Trouble.Code = exitcode.Usage
 		}
 	}
@@ -80,7 +82,8 @@ var comparisonsOfStandings = map[scoreboard.Standing]track.Comparison{
 // test that judges: a young baseline may be too unsteady for all tests of another group.
 func outcomeOfBoard(b *scoreboard.Board, t *Task, hasSameFiles bool) Outcome {
 	o := Outcome{Verdict: listing.Holds, Suite: &suiteResult{Tests: b.Judged(), OnBaseline: b.FailuresOfBase()}}
-	if o.Why = b.WhyUnfinished(); t.Part == probePart && b.Offered() > 0 {
+	o.Why = b.WhyUnfinished()
+	if t.Part == probePart && b.Offered() > 0 {
 		o.Why = b.WhyInconclusive()
 	}
 	if o.Why != "" {

@@ -130,7 +130,7 @@ func gapOf(test string) string { return NoVerdictID + ":" + test }
 
 // Judge gives each test its standing and its next try, and the board its verdict.
 func (b *Board) Judge(accepted Acceptance) {
-	harmsOfBase, noise := b.harmsOfBase(), b.noise()
+	harmsOfBase, races := b.harmsOfBase(), b.racesOfBase()
 	for _, t := range b.Tests {
 		t.Standing, t.Why, t.Evidence, t.Next = NotRun, "", nil, Tested
 		switch {
@@ -138,7 +138,7 @@ func (b *Board) Judge(accepted Acceptance) {
 		case b.Baseline == "":
 			t.judgeAlone(accepted)
 		default:
-			c := comparison{Test: t, canTryBase: b.CanTryBase, accepted: accepted, noise: noise}
+			c := comparison{Test: t, canTryBase: b.CanTryBase, accepted: accepted, races: races}
 			c.harmsInArea = harmsOfBase[failure.AreaOf(t.Name)]
 			c.judge()
 		}
@@ -250,7 +250,8 @@ func (b *Board) FailuresOfBase() []failure.Finding {
 	for _, t := range b.Tests {
 		for _, s := range symptomsOf(t.Base) {
 			at := slices.IndexFunc(all, func(f failure.Finding) bool { return f.Name == s.Name && f.Rank == s.Rank })
-			if s.Folder = ""; at >= 0 {
+			s.Folder = ""
+			if at >= 0 {
 				all[at].Widen(&s.Finding)
 			} else if s.IsHarmful() {
 				all = append(all, s.Finding)

@@ -27,9 +27,9 @@ type comparison struct {
 	canTryBase  bool
 	accepted    Acceptance
 	harmsInArea []failure.Rank // of the baseline, in any test
-	noise       noise
+	races       baselineRaces
 	base        []failure.Try // those of Test.Base that count
-	noisyFrom   int           // the step
+	racesFrom   int           // the first step that a race has struck
 }
 
 // Compare gives a test that is on no board its standing and its next try. harmsOfBase are those
@@ -65,7 +65,7 @@ func (c *comparison) judge() {
 		return
 	}
 	c.base = c.comparableBase()
-	c.noisyFrom = c.noise.firstStep(slices.Concat(c.base, c.Tries))
+	c.racesFrom = c.races.firstStep(slices.Concat(c.base, c.Tries))
 	isFlaky := differFromEachOther(c.base)
 	newsOf := func(try *failure.Try) []failure.Symptom { return c.newsOf(try, isFlaky) }
 	c.Evidence = gather(c.Tries, newsOf)
@@ -82,7 +82,7 @@ func (c *comparison) judge() {
 		c.Standing = Accepted
 	case isFlaky:
 		c.Standing, c.Why = SetAside, "the baseline differs from itself"
-	case c.noisyFrom != noStep:
+	case c.racesFrom != noStep:
 		c.Standing, c.Why = SetAside, "it has met a failure that comes and goes in other tests of the baseline"
 	default:
 		c.judgeWithoutNews()
@@ -137,7 +137,8 @@ func (c *comparison) judgeWithoutNews() {
 func (c *comparison) newsOf(try *failure.Try, isFlaky bool) []failure.Symptom {
 	var news []failure.Symptom
 	for _, s := range try.Symptoms {
-		isChange := !isFlaky && s.Step < c.noisyFrom && c.hasReached(&s) && c.isChanged(&s)
+		isComparable := !isFlaky && s.Step < c.racesFrom
+		isChange := isComparable && c.hasReached(&s) && c.isChanged(&s)
 		if isChange || c.isNewHarmToData(&s) || c.doesMoreHarm(&s) {
 			news = append(news, s)
 		}

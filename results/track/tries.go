@@ -9,8 +9,8 @@ import (
 // This file makes a test of a failure: each run that could have shown it is a try. Package
 // scoreboard says what the tries of two builds mean.
 
-// Tries are those of one failure, on the build that has shown it and on a baseline.
-type Tries struct {
+// TriesOnBothBuilds are those of one failure, on the build that has shown it and on a baseline.
+type TriesOnBothBuilds struct {
 	Here, Base []failure.Try
 	// Lacking is what the failure needs, and the baseline does not offer.
 	Lacking string
@@ -20,8 +20,8 @@ type Tries struct {
 
 // Tries has the example's run, and the runs like it. Others may provoke the failure more or less
 // often, so they count only if they have shown it on the baseline. files is the baseline's digest.
-func (r *Record) Tries(example *Sighting, files string) Tries {
-	tries := Tries{Here: []failure.Try{failedTry(&example.Finding)}}
+func (r *Record) Tries(example *Sighting, files string) TriesOnBothBuilds {
+	tries := TriesOnBothBuilds{Here: []failure.Try{failedTry(&example.Finding)}}
 	isCounted := map[*Entry]bool{example.Run: true}
 	for _, old := range r.index.byFiles[files] {
 		if old.Checker == r.Sought.Checker {

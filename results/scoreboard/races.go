@@ -18,10 +18,11 @@ const (
 	spreading = 2
 )
 
-// noise has the ids of the failures that come and go in the baseline, and have not spread.
-type noise map[string]bool
+// baselineRaces has the ids of the failures that come and go in the baseline, and have not
+// spread.
+type baselineRaces map[string]bool
 
-func (b *Board) noise() noise {
+func (b *Board) racesOfBase() baselineRaces {
 	unsteady, inBase, inTested := map[string]int{}, map[string]int{}, map[string]int{}
 	for _, t := range b.Tests {
 		for id, tries := range countTriesByID(t.Base) {
@@ -34,7 +35,7 @@ func (b *Board) noise() noise {
 			inTested[id]++
 		}
 	}
-	found := noise{}
+	found := baselineRaces{}
 	for id, tests := range unsteady {
 		found[id] = tests >= leastUnsteady && inTested[id] <= spreading*inBase[id]
 	}
@@ -58,15 +59,16 @@ func countTriesByID(tries []failure.Try) map[string]int {
 // noStep is after all steps of a test.
 const noStep = math.MaxInt
 
-// firstStep is the earliest one at which the noise has struck some of the tries, and not all. What
-// follows may be its result. Harm to data is never taken for noise.
-func (n noise) firstStep(tries []failure.Try) int {
+// firstStep is the earliest one at which a race has struck some of the tries, and not all. What
+// follows may be its result. Harm to data is never taken for a race.
+func (r baselineRaces) firstStep(tries []failure.Try) int {
 	first := noStep
 	for _, s := range symptomsOf(tries) {
 		lacksIt := func(try failure.Try) bool {
 			return !slices.ContainsFunc(try.Symptoms, func(other failure.Symptom) bool { return other.ID == s.ID && other.Place == s.Place })
 		}
-		if n[s.ID] && s.Step > 0 && !s.HarmsData() && slices.ContainsFunc(tries, lacksIt) {
+		mayBeRace := r[s.ID] && s.Step > 0 && !s.HarmsData()
+		if mayBeRace && slices.ContainsFunc(tries, lacksIt) {
 			first = min(first, s.Step)
 		}
 	}
