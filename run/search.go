@@ -220,7 +220,8 @@ func (r *Run) searchOptions() search.Options {
 	plan, d := r.o.Plan, r.Desc
 	o := search.Options{
 		Seed: d.Seed, For: plan.Search.For, Sequences: plan.Search.Sequences, Steps: plan.Search.Steps, Tests: plan.Search.Tests,
-		Finding: plan.Search.Finding, Shrink: plan.Search.Shrink, Confirm: plan.Search.Confirm,
+		OldSymptoms: plan.Search.OldSymptoms,
+		Finding:     plan.Search.Finding, Shrink: plan.Search.Shrink, Confirm: plan.Search.Confirm,
 		Replicas: min(plan.Nodes, 3), Restarts: !plan.Search.NoRestarts,
 		// Kafka itself is not held to the reference broker's details.
 		Exact: d.Server == nil || d.Server.Exact,

@@ -9,6 +9,7 @@ import (
 
 	"soak/campaign/internal/builds"
 	"soak/chaos/scenario"
+	"soak/history/failure"
 	"soak/internal/input/runspec"
 	"soak/internal/input/shard"
 	"soak/internal/text/exitcode"
@@ -99,6 +100,14 @@ func (b *Build) states(f feature) *bool {
 // mayLack reports whether a test needs a feature of which the profile says nothing.
 func (b *Build) mayLack(t *Test) bool {
 	return slices.ContainsFunc(t.needs, func(f feature) bool { return b.states(f) == nil })
+}
+
+// triesWithoutRun is nil for a test that the build may have.
+func (b *Build) triesWithoutRun(t *Test) []failure.Try {
+	if why := b.whyNotOffered(t); why != "" {
+		return []failure.Try{{Test: t.Name, Outcome: failure.Unsupported, Why: why}}
+	}
+	return nil
 }
 
 // whyNotOffered is "" unless it is known without a run that the build cannot have a test.

@@ -18,6 +18,7 @@ import (
 	"soak/history/failure"
 	"soak/internal/text/exitcode"
 	"soak/protocol/probe"
+	"soak/protocol/search"
 	"soak/results/observe"
 	"soak/results/scoreboard"
 	"soak/results/words"
@@ -35,13 +36,17 @@ const requestsScenario = `name: %s
 election_interval: 2s
 session_timeout: %s
 avoid_known_bugs: true
-search: {tests: %s}
+search: {tests: %s, old_symptoms: %s}
 `
 
 // batch is the tests that one run tries on one build. They are of one kind.
 type batch struct {
 	build *Build
 	tests []*Test
+	// ofBaseline are the baseline's tries of these tests, as far as it has any.
+	ofBaseline  []failure.Try
+	playsInTurn bool // as the baseline has stopped serving under a wave
+	phase       string
 }
 
 // name is for the progress.
@@ -64,9 +69,10 @@ func (b batch) scenario() string {
 	}
 	list, _ := json.Marshal(names) // strings cannot fail
 	if first.kind == probeCheck {
-		return fmt.Sprintf(requestsScenario, "probe", "9s", list)
+		return fmt.Sprintf(requestsScenario, "probe", "9s", list, "[]")
 	}
-	return fmt.Sprintf(requestsScenario, "sequences", "3s", list)
+	old, _ := json.Marshal(append([]string{}, search.OldSymptoms(b.ofBaseline)...))
+	return fmt.Sprintf(requestsScenario, "sequences", "3s", list, old)
 }
 
 // ProbeScenario is that of a run with all checks of the probe.

@@ -22,6 +22,8 @@ type Search struct {
 	Finding   string        // the signature that Steps test; "": each difference counts
 	Shrink    time.Duration // for shrinking what Steps show; 0: none
 	Confirm   time.Duration // after For, for confirming the differences seen; 0: half a minute
+	// OldSymptoms are what a baseline has shown in Tests, which need not wait for that to pass.
+	OldSymptoms []string
 	// NoRestarts keeps all nodes running. The first findings then come in seconds.
 	NoRestarts bool
 
@@ -97,6 +99,7 @@ func (x *Search) fields(o *yamlfile.Object) {
 	o.Text("against", &x.Against, "")
 	o.Lines("steps", &x.Steps)
 	o.Lines("tests", &x.Tests)
+	o.Lines("old_symptoms", &x.OldSymptoms)
 	o.Text("finding", &x.Finding, "")
 	o.Duration("shrink", &x.Shrink, 0, minSearch, maxDuration)
 	o.Duration("confirm", &x.Confirm, 0, minSearch, maxDuration)

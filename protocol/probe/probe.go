@@ -63,8 +63,8 @@ type Server struct {
 	Promised []Area
 	// Waits adds the check that outlasts a session timeout, which takes some seconds.
 	Waits bool
-	// InTurn changes no topics while it checks groups and records. That takes longer, but a race
-	// between the two then costs no check its result.
+	// InTurn checks one area at a time. That takes longer, but a race between two of them then costs
+	// no check its result.
 	InTurn bool
 	// Exact keeps a result wrong, although it harms no client.
 	Exact bool
@@ -294,12 +294,7 @@ func (p *prober) checkAll() error {
 		p.checkLeaderEpochs(main)
 		p.checkTopicSettings()
 	}
-	if p.InTurn {
-		p.checkCreationAndDeletion(main)
-		p.checkUses(main)
-	} else {
-		together(func() { p.checkUses(main) }, func() { p.checkCreationAndDeletion(main) })
-	}
+	p.together(func() { p.checkCreationAndDeletion(main) }, func() { p.checkUses(main) })
 	p.checkAutoCreated(auto)
 	p.checkSeveralTopics()
 	p.checkRecreation()
@@ -313,7 +308,7 @@ func (p *prober) checkAll() error {
 // checkUses checks what clients do with a topic. Idempotence and transactions come after the
 // records, as they need to know which versions of Produce and Fetch work.
 func (p *prober) checkUses(main *topic) {
-	together(
+	p.together(
 		func() {
 			if p.checkCoordinator() {
 				p.checkGroups(main)
@@ -321,9 +316,20 @@ func (p *prober) checkUses(main *topic) {
 		},
 		func() {
 			p.checkRecords(main)
-			together(func() { p.checkIdempotence(main) }, func() { p.checkTransactions(main) })
+			p.together(func() { p.checkIdempotence(main) }, func() { p.checkTransactions(main) })
 		},
 	)
+}
+
+// together checks some areas side by side, unless they are to take turns.
+func (p *prober) together(areas ...func()) {
+	if !p.InTurn {
+		together(areas...)
+		return
+	}
+	for _, check := range areas {
+		check()
+	}
 }
 
 func together(jobs ...func()) {

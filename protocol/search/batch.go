@@ -2,7 +2,6 @@ package search
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -34,18 +33,65 @@ const (
 type testBatch struct {
 	*searcher
 	// upsetting are the requests at which a test has upset the nodes alone.
-	upsetting   map[kmsg.Key]bool
-	upsets      int
-	wasted      time.Duration // on waves with an upset, and on the search for its cause
-	unexplained error         // the first upset, until a test causes one alone
+	upsetting             map[kmsg.Key]bool
+	upsets                int
+	stops, explainedStops int
+	wasted                time.Duration // on waves with an upset, and on the search for its cause
+	unexplained           error         // the first upset, until a test causes one alone
 }
 
-// play goes on with new nodes after an upset. The tests without an upsetting request go first. The
+// play leaves the tests that have upset the baseline for last. Each of them costs new nodes, so
+// one stands for all that have done it with the same request, as long as it does so again.
+func (b *testBatch) play(ctx context.Context, cases []*testCase) error {
+	isFatal := func(c *testCase) bool { return c.fatal != nil }
+	left, err := b.playUntilUpsetsEnd(ctx, slices.DeleteFunc(slices.Clone(cases), isFatal))
+	if err != nil {
+		return err
+	}
+	for _, c := range left {
+		why := fmt.Sprintf("the nodes ended or stopped serving %d times before it could end", b.upsets)
+		b.endTest(c, failure.Try{Outcome: failure.Undecided, Why: why})
+	}
+	for _, c := range cases {
+		switch {
+		case !isFatal(c):
+		case b.upsetting[c.fatal.kind.key]:
+			why := "its " + c.fatal.kind.name() + " ends or stops the baseline's nodes, and that of another test still does so"
+			b.endTest(c, failure.Try{Outcome: failure.Undecided, Why: why})
+		default:
+			if _, _, err := b.playTogether(ctx, []*testCase{c}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// playUntilUpsetsEnd returns the tests that are left then. After a stop, all play again in turn:
+// the waves before it may have met its first signs.
+func (b *testBatch) playUntilUpsetsEnd(ctx context.Context, cases []*testCase) ([]*testCase, error) {
+	if !b.server.playsInTurn {
+		reported := len(b.report.Tries)
+		left, err := b.playInWaves(ctx, slices.Clone(cases))
+		if err != nil || b.stops == 0 {
+			return left, err
+		}
+		b.report.Tries, b.report.Sequences = b.report.Tries[:reported], reported
+		b.server.playsInTurn = true
+		cases = slices.DeleteFunc(cases, func(c *testCase) bool { return !c.isAsked })
+		for _, c := range cases {
+			c.cuts = 0
+		}
+	}
+	return b.playInTurn(ctx, cases)
+}
+
+// playInWaves ends at a stop, and goes on with new nodes after a crash. The tests without an upsetting request go first. The
 // rest go in waves, which shrink with each upset and grow without one. Those that were cut off go
 // last.
-func (b *testBatch) play(ctx context.Context, open []*testCase) error {
+func (b *testBatch) playInWaves(ctx context.Context, open []*testCase) ([]*testCase, error) {
 	const firstWave, shrinking = 8, 4
-	for size := firstWave; len(open) > 0 && b.upsets < mostUpsets; {
+	for size := firstWave; len(open) > 0 && b.upsets < mostUpsets && b.stops == 0; {
 		wave := slices.DeleteFunc(slices.Clone(open), b.mayUpset)
 		isRisky := len(wave) == 0
 		if b.isOutOfTime(isRisky) {
@@ -58,7 +104,7 @@ func (b *testBatch) play(ctx context.Context, open []*testCase) error {
 		upsetsBefore := b.upsets
 		cut, err := b.playWave(ctx, wave)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		open = append(slices.DeleteFunc(open, func(c *testCase) bool { return slices.Contains(wave, c) }), cut...)
 		if isRisky && b.upsets == upsetsBefore {
@@ -67,11 +113,7 @@ func (b *testBatch) play(ctx context.Context, open []*testCase) error {
 			size = max(size/shrinking, 1)
 		}
 	}
-	for _, c := range open {
-		why := fmt.Sprintf("the nodes ended or stopped serving %d times before it could end", b.upsets)
-		b.endTest(c, failure.Try{Outcome: failure.Undecided, Why: why})
-	}
-	return nil
+	return open, nil
 }
 
 // fitTogether chooses a wave from all areas. Tests that are cut off again and again play in smaller
@@ -92,11 +134,11 @@ func (b *testBatch) fitTogether(cases []*testCase) (wave []*testCase) {
 }
 
 // suitWavesTo lets the waves grow while the machine mostly waits, as a wave takes at least as long
-// as its slowest test. They stay small on a server that has stopped serving.
+// as its slowest test.
 func (st *stage) suitWavesTo(load machine.Load) {
 	const idle, full, mostDoublings = 0.55, 0.85, 2
 	switch share := load.Busy / load.Cores; {
-	case st.cluster.Virtual(), st.hasStopped:
+	case st.cluster.Virtual():
 	case share < idle:
 		st.waveDoublings = min(st.waveDoublings+1, mostDoublings)
 	case share > full:
@@ -156,18 +198,17 @@ func (b *testBatch) playTogether(ctx context.Context, cases []*testCase) (cut, s
 	}
 	upset := b.confirmUpset(ctx)
 	isAlone := len(cases) == 1
-	hasCulprit := upset != nil && !errors.Is(upset, errStopped) // all tests wait at a stop
 	for i, p := range plays {
 		switch {
 		case isAlone || !isInterrupted || (len(p.results) > 0 && !p.cut):
 			try := b.tryOf(cases[i], p)
 			if isAlone && upset != nil {
 				try.Add(b.upsetSymptom(upset, p))
-				b.noteUpsetting(p)
+				b.noteUpsetting(p, upset)
 			}
 			try.IsSpoilt = wasStarved()
 			b.endTest(cases[i], try)
-		case hasCulprit && p.wasWaitingAtUpset():
+		case p.mayHaveCaused(upset):
 			suspects = append(suspects, cases[i])
 		default:
 			cut = append(cut, cases[i])
@@ -192,8 +233,9 @@ func (b *testBatch) performTests(ctx context.Context, cases []*testCase) ([]*pla
 		return nil, err
 	}
 	for _, c := range cases {
-		p := b.playAfter(c.second, testPace(), nil)
+		p := b.playAfter(c.second, b.server.testPace(), nil)
 		p.goesOn, p.isTest, p.keepsObjects = true, true, true
+		p.old = c.old
 		if !b.Server.Virtual() {
 			p.setupSteps = c.setupSteps()
 			p.endBy = time.Now().Add(machine.Stretch(waveTime))
@@ -214,9 +256,11 @@ func (b *testBatch) performTests(ctx context.Context, cases []*testCase) ([]*pla
 func (b *testBatch) confirmUpset(ctx context.Context) error {
 	st := b.server
 	if st.cluster.stopped.Swap(false) && st.crashed() == nil {
+		if st.playsInTurn { // they have been at rest already
+			return fmt.Errorf("%w: %s", errStopped, st.service.failure)
+		}
 		st.renameCheck()
 		if failures := st.runProbes(ctx, st.service.probes, doubtAfter, false); len(failures) > 0 {
-			st.unwell = true // the next plays get new nodes
 			return fmt.Errorf("%w: %s", errStopped, failures[0])
 		}
 	}
@@ -225,25 +269,34 @@ func (b *testBatch) confirmUpset(ctx context.Context) error {
 
 func (b *testBatch) countUpset(upset error, isExplained bool) {
 	b.upsets++
-	if errors.Is(upset, errStopped) {
-		b.server.hasStopped, b.server.waveDoublings = true, 0
-		b.server.keepChangesApart(true)
+	if isStop(upset) {
+		b.stops++
+	}
+	// A test that stops the nodes alone has also done so in a wave, and twice in turn.
+	const stopsOfOneTest = cutsBeforeAlone + 2
+	if isStop(upset) && isExplained {
+		b.explainedStops += stopsOfOneTest
 	}
 	switch {
-	case isExplained && upset != nil:
+	case isExplained && upset != nil && b.explainedStops >= b.stops:
 		b.unexplained = nil
 	case b.unexplained == nil:
 		b.unexplained = upset
 	}
 }
 
-func (b *testBatch) noteUpsetting(p *play) {
-	if last := p.steps[:len(p.results)].blamed(); last != nil {
+// noteUpsetting blames no request for a stop, which may have begun long before it.
+func (b *testBatch) noteUpsetting(p *play, upset error) {
+	if last := p.steps[:len(p.results)].blamed(); last != nil && !isStop(upset) {
 		b.upsetting[last.kind.key] = true
 	}
 }
 
-// wasWaitingAtUpset reports whether the play's last request got no response.
-func (p *play) wasWaitingAtUpset() bool {
-	return len(p.results) > 0 && (p.closings > 0 || p.results[len(p.results)-1].lost != "")
+// mayHaveCaused is true if the play's last request got no response before a crash. At a stop all
+// plays wait, unless they play in turn.
+func (p *play) mayHaveCaused(upset error) bool {
+	if isStop(upset) {
+		return p.hasMetStop && p.stage.playsInTurn
+	}
+	return upset != nil && len(p.results) > 0 && (p.closings > 0 || p.results[len(p.results)-1].lost != "")
 }

@@ -166,3 +166,21 @@ func TestASlowStartLeavesAShortSearchItsSequences(t *testing.T) {
 		t.Errorf("it sent no sequence; notes: %q", r.Notes)
 	}
 }
+
+// A search must be able to meet a race between two changes. Only fixed tests keep them apart.
+func TestASearchSendsChangesSideBySide(t *testing.T) {
+	longtest.Medium(t)
+	var lastCreation time.Time
+	haveMet := false
+	nodes := &standIn{swallows: func(_ *standIn, req kmsg.Request) bool {
+		if req.Key() == kmsg.CreateTopics.Int16() {
+			haveMet = haveMet || time.Since(lastCreation) < tick
+			lastCreation = time.Now()
+		}
+		return false
+	}}
+	searchStandIn(t, nodes, search.Options{Sequences: 8})
+	if !haveMet {
+		t.Error("each CreateTopics has waited for the response to the last one")
+	}
+}

@@ -60,6 +60,8 @@ type play struct {
 	// Only of a test. All plays of a wave take their setupSteps before any goes on.
 	setupSteps int
 	vainWaits  time.Duration // for differences that have not passed
+	old        oldSignatures
+	hasMetStop bool // the check of the service has failed after one of its steps
 
 	// Only of a ruled play. reference is what the second server has got; nil if it has not played.
 	acls         *protocolrules.ACLs
@@ -308,6 +310,9 @@ func (p *play) collect(ctx context.Context, i int) {
 			if patience = p.pace.response; p.expected[j].after != i {
 				continue
 			}
+			if p.old.hasHang(p.steps[j]) {
+				patience = oldPatience
+			}
 		}
 		got := p.land(ctx, p.held[j], patience)
 		if got.lost == silent && p.expected == nil {
@@ -332,10 +337,14 @@ func (p *play) isNew(d *difference) bool {
 	return d.harm != Harmless && !p.known.has(d)
 }
 
+// isOld is true for a difference that the baseline has shown at the same step of this test.
+func (p *play) isOld(d *difference) bool { return slices.Contains(p.old[d.step], d.signature()) }
+
 // worthWaiting is true if differences may be a lag. One that only ends the sequence gets less time.
 // The first sight of harm to data gets more, as it counts even if it never repeats.
 func (p *play) worthWaiting(found []*difference, since time.Time) bool {
 	elapsed := p.stage.cluster.Now().Sub(since)
+	found = slices.DeleteFunc(found, p.isOld)
 	if slices.ContainsFunc(found, func(d *difference) bool { return d.parts }) {
 		return elapsed < p.pace.lag/8
 	}

@@ -84,6 +84,8 @@ func newSearcher(o Options) *searcher {
 	if !o.Server.Virtual() { // the embedded broker gets new nodes every few sequences
 		s.server.cluster.journal, s.server.cluster.separation = new(journal), newSeparation()
 		s.server.cluster.journal.reset()
+		s.server.cluster.separation.isAmongChanges = o.Tests != nil
+		s.server.cluster.separation.isOn.Store(o.Tests != nil)
 	}
 	if o.For > 0 {
 		s.server.timeUp = s.began.Add(o.For)
@@ -116,7 +118,7 @@ func (s *searcher) meet(ctx context.Context) error {
 }
 
 func (s *searcher) run(ctx context.Context) error {
-	s.server.keepChangesApart(s.Tests != nil) // a deadlock now would pass for a lack of features
+	s.server.playsInTurn = s.Tests != nil // a deadlock now would pass for a lack of features
 	err := s.meet(ctx)
 	if err == nil && s.Steps == nil && s.Tests == nil {
 		err = s.lookIntoColdStart(ctx)

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
+	"soak/internal/node/machine"
 )
 
 // flight is a request that is on its way.
@@ -156,6 +157,9 @@ func (p *play) exchange(ctx context.Context, s *step, want *result, wait time.Du
 	patience := p.pace.response
 	if s.repeatsItem() || s.namesNothing() { // its silence is no violation, so it is not worth a long wait
 		patience = p.pace.lag
+	}
+	if p.old.hasHang(s) {
+		patience = min(patience, machine.Stretch(oldPatience))
 	}
 	again := p.retries(patience)
 	again(ctx)

@@ -13,12 +13,9 @@ import (
 // that deadlocks between such a change and another request would stop again and again.
 type separation struct {
 	isOn atomic.Bool
-	// isStrict sends every change alone. A fixed test has no other way around a deadlock.
-	isStrict atomic.Bool
-	// openUntil is in Unix ns. While a strict separation's changes get no response, it lets all pass:
-	// each would otherwise hold the others up in turn, and the check of the service with them.
-	openUntil  atomic.Int64
-	unanswered atomic.Int32 // changes in a row
+	// isAmongChanges lets other requests pass. A race between two changes, such as one that loses a
+	// topic, would make fixed tests depend on each other.
+	isAmongChanges bool
 
 	// queue is held by the request that enters next, and by a change for as long as it is inside.
 	queue  chan struct{}
@@ -34,64 +31,22 @@ func (s *separation) enter(req kmsg.Request) (leave func()) {
 	if !s.isOn.Load() || k == nil {
 		return func() {}
 	}
+	isChange := k.changes && k.route == toController
+	if s.isAmongChanges && !isChange {
+		return func() {}
+	}
 	s.queue <- struct{}{}
-	if time.Now().UnixNano() < s.openUntil.Load() {
-		<-s.queue
-		return func() {}
-	}
-	if k.changes && (k.route == toController || s.isStrict.Load()) {
+	longest := time.Second
+	if isChange {
 		s.others.Wait()
-		if mayLackResponse(req) {
-			return s.holdBriefly()
-		}
-		return s.hold()
-	}
-	if fetch, is := req.(*kmsg.FetchRequest); is && int64(fetch.MaxWaitMillis) == longWait {
+		leave, longest = sync.OnceFunc(func() { <-s.queue }), 4*time.Second
+	} else {
+		s.others.Add(1)
+		leave = sync.OnceFunc(s.others.Done)
 		<-s.queue
-		return func() {}
 	}
-	s.others.Add(1)
-	leave = sync.OnceFunc(s.others.Done)
-	<-s.queue
-	time.AfterFunc(time.Second, leave)
-	return leave
-}
-
-// mayLackResponse is true for a change that waits for other members, or never gets a response.
-func mayLackResponse(req kmsg.Request) bool {
-	switch req := req.(type) {
-	case *kmsg.JoinGroupRequest, *kmsg.SyncGroupRequest:
-		return true
-	case *kmsg.ProduceRequest:
-		return req.Acks == 0
-	}
-	return false
-}
-
-// holdBriefly keeps the queue until a request has had the time to make its change.
-func (s *separation) holdBriefly() (leave func()) {
-	const longest = 150 * time.Millisecond
-	leave = sync.OnceFunc(func() { <-s.queue })
 	time.AfterFunc(longest, leave)
 	return leave
-}
-
-// hold keeps the queue until a change has its response.
-func (s *separation) hold() (leave func()) {
-	const longest = 4 * time.Second
-	release := sync.OnceFunc(func() { <-s.queue })
-	overdue := time.AfterFunc(longest, func() {
-		if s.isStrict.Load() && s.unanswered.Add(1) > 1 {
-			s.openUntil.Store(time.Now().Add(2 * doubtAfter).UnixNano())
-		}
-		release()
-	})
-	return func() {
-		if overdue.Stop() {
-			s.unanswered.Store(0)
-		}
-		release()
-	}
 }
 
 // separatedConn is a Conn whose requests keep to a separation.

@@ -8,28 +8,25 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-func TestOnlyAChangeThatMustGetAResponseHoldsOthersForLong(t *testing.T) {
+func TestAChangeOfAFixedTestWaitsOnlyForOtherChanges(t *testing.T) {
 	cases := []struct {
-		name      string
-		first     kmsg.Request
-		holdsLong bool
+		first kmsg.Request
+		holds bool
 	}{
-		{"a commit", kmsg.NewPtrOffsetCommitRequest(), true},
-		{"a write", &kmsg.ProduceRequest{Acks: -1}, true},
-		{"a write without a response", &kmsg.ProduceRequest{Acks: 0}, false},
-		{"a member that waits for others", kmsg.NewPtrJoinGroupRequest(), false},
-		{"a fetch that waits for records", &kmsg.FetchRequest{MaxWaitMillis: int32(longWait)}, false},
+		{kmsg.NewPtrDeleteTopicsRequest(), true},
+		{kmsg.NewPtrJoinGroupRequest(), false},
+		{kmsg.NewPtrFetchRequest(), false},
 	}
 	for _, c := range cases {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSeparation()
 			s.isOn.Store(true)
-			s.isStrict.Store(true)
+			s.isAmongChanges = true
 			began := time.Now()
 			s.enter(c.first)
 			s.enter(kmsg.NewPtrCreateTopicsRequest())()
-			if held := time.Since(began); (held >= time.Second) != c.holdsLong {
-				t.Errorf("%s holds the next change for %v", c.name, held)
+			if held := time.Since(began); (held > 0) != c.holds {
+				t.Errorf("%T holds the next change for %v", c.first, held)
 			}
 		})
 	}

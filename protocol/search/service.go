@@ -54,6 +54,7 @@ type service struct {
 	named     time.Time
 	names     int
 	restarted time.Time
+	failure   probeFailure // the first of the last check that has failed
 }
 
 const (
@@ -116,21 +117,37 @@ func (st *stage) checkService(ctx context.Context, since time.Time) {
 	if !s.checked.Before(since) || st.cluster.Crashed() != nil {
 		return
 	}
-	st.cluster.Sleep(ctx, leastGap-time.Since(s.checked))
+	if !st.playsInTurn {
+		st.cluster.Sleep(ctx, leastGap-time.Since(s.checked))
+	}
 	if time.Since(s.named) > nameLife {
 		st.renameCheck()
 	}
 	began := time.Now()
-	failures := st.runProbes(ctx, s.probes, doubtAfter, false)
+	failures := st.runProbes(ctx, s.probes, st.doubtAfter(), false)
+	if len(failures) > 0 {
+		s.failure = failures[0]
+	}
 	if ctx.Err() == nil {
 		s.checked = began
 		st.cluster.stopped.Store(len(failures) > 0)
 	}
 }
 
-// runProbes retries probes side by side, and returns those that have not worked in time. Tries take
-// turns with an old and a new topic, so that one broken partition is no stop.
+// runProbes returns those that have not worked in time.
 func (st *stage) runProbes(ctx context.Context, probes []*serviceProbe, patience time.Duration, mayLack bool) (failures []probeFailure) {
+	if !st.playsInTurn {
+		return st.runProbesTogether(ctx, probes, patience, mayLack)
+	}
+	for i := 0; i < len(probes) && (mayLack || len(failures) == 0); i++ {
+		failures = append(failures, st.runProbesTogether(ctx, probes[i:i+1], patience, mayLack)...)
+	}
+	return failures
+}
+
+// runProbesTogether retries each probe. Its tries take turns with an old and a new topic, so that
+// one broken partition is no stop.
+func (st *stage) runProbesTogether(ctx context.Context, probes []*serviceProbe, patience time.Duration, mayLack bool) (failures []probeFailure) {
 	const pause = 200 * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -190,10 +207,10 @@ func (p *play) checkServiceAfter(ctx context.Context, i int, found []sighting) {
 		return
 	}
 	isLost := p.results[i].lost != "" && p.held[i] == nil
-	hasFailed, isNews := isLost, isLost && p.results[i].lost == silent
+	hasFailed, isNews := isLost, isLost && p.results[i].lost == silent && !p.old.hasHang(p.steps[i])
 	for _, seen := range found {
 		if seen.mayBeOfStop() {
-			hasFailed, isNews = true, isNews || p.isNew(seen.difference)
+			hasFailed, isNews = true, isNews || (p.isNew(seen.difference) && !p.isOld(seen.difference))
 		}
 	}
 	since := time.Now()
@@ -202,6 +219,7 @@ func (p *play) checkServiceAfter(ctx context.Context, i int, found []sighting) {
 	}
 	if hasFailed {
 		p.aside(func() { st.checkService(ctx, since) })
+		p.hasMetStop = st.cluster.stopped.Load()
 	}
 }
 

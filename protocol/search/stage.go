@@ -59,7 +59,7 @@ type stage struct {
 	vainSetups    int           // whose topics have not served in time
 	renewalTook   time.Duration // until the last new nodes served
 	waveDoublings int
-	hasStopped    bool // its service
+	playsInTurn   bool // as inturn.go says
 
 	mu      sync.Mutex
 	idle    map[int32][]Conn
@@ -333,8 +333,10 @@ func (st *stage) noticeCrash(ctx context.Context, plays []*play) {
 }
 
 func (st *stage) each(plays []*play, do func(int, *play)) {
-	if len(plays) == 1 {
-		do(0, plays[0])
+	if len(plays) == 1 || st.playsInTurn {
+		for i, p := range plays {
+			do(i, p)
+		}
 		return
 	}
 	var running sync.WaitGroup

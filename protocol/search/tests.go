@@ -24,7 +24,10 @@ const testRecovery = 20 * time.Second
 const mostVainWaits = 2 * time.Second
 
 // testPace has less patience than a search, as each test with an old hang meets it again.
-func testPace() pace {
+func (st *stage) testPace() pace {
+	if st.playsInTurn {
+		return pace{response: machine.Stretch(4 * time.Second), lag: machine.Stretch(time.Second)}
+	}
 	return pace{response: machine.Stretch(6 * time.Second), lag: machine.Stretch(2 * time.Second)}
 }
 
@@ -37,6 +40,9 @@ type testCase struct {
 	isAsked bool     // false if it only plays for SideBySide
 	cuts    int      // how often an upset without a known cause has cut it off
 	second  *play    // on the second server; nil until that has played it
+
+	old   oldSignatures
+	fatal *step // at which the baseline's nodes have ended or stopped; nil if they have not
 }
 
 func (c *testCase) area() string { return failure.AreaOf(c.name)[len(TestPrefix):] }
@@ -58,7 +64,7 @@ func (s *searcher) playTests(ctx context.Context) error {
 		s.second.traits.versions[kmsg.JoinGroup] = [2]int16{offered[0], firstWithMemberIDRequired - 1}
 	}
 	s.learnRefusedConfigs(ctx)
-	s.server.keepChangesApart(false)
+	s.server.playsInTurn = HasOldStop(s.OldSymptoms)
 	byPlot, err := s.fitTests()
 	if err != nil {
 		return err
@@ -66,14 +72,17 @@ func (s *searcher) playTests(ctx context.Context) error {
 	upsetting := map[kmsg.Key]bool{}
 	for _, plot := range slices.Sorted(maps.Keys(plotEndings)) {
 		batch := testBatch{searcher: s, upsetting: upsetting}
+		wasInTurn := s.server.playsInTurn
 		if err := batch.play(ctx, byPlot[plot]); err != nil {
 			return err
 		}
 		together := failure.Try{Test: SideBySide + plotEndings[plot], Outcome: failure.Passes}
-		if len(byPlot[plot]) == 0 {
+		if wasInTurn {
+			together.Outcome, together.Why = failure.Undecided, "sequences that play together have stopped the cluster, so they play in turn"
+		} else if len(byPlot[plot]) == 0 {
 			together.Outcome, together.Why = failure.Unsupported, "the server can have none of its sequences"
 		}
-		if batch.unexplained != nil {
+		if batch.unexplained != nil && !(wasInTurn && isStop(batch.unexplained)) {
 			together.Add(s.upsetSymptom(batch.unexplained, nil))
 		}
 		// An upset that no test explains is reported even if nobody has asked for this test.
@@ -94,7 +103,7 @@ func (s *searcher) fitTests() (map[string][]*testCase, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", t.Name, err)
 		}
-		addsLoad := s.isAsked(SideBySide + plotEndings[steps.plot()])
+		addsLoad := s.isAsked(SideBySide+plotEndings[steps.plot()]) && !s.server.playsInTurn
 		if len(steps) == 0 || (!s.isAsked(t.Name) && !addsLoad) {
 			continue
 		}
@@ -117,6 +126,7 @@ func (s *searcher) fitTest(name string, steps sequence) *testCase {
 		}
 		c.lacking = slices.Compact(slices.Sorted(slices.Values(append(c.lacking, lacking...))))
 	}
+	c.noteOldSymptoms(s.OldSymptoms)
 	return c
 }
 
@@ -166,17 +176,6 @@ func (st *stage) isLastingCode(s *step, c code) bool {
 	st.mu.Lock()
 	defer st.mu.Unlock()
 	return st.lasting[s.kind.name()+" "+c.String()] > 0
-}
-
-// keepChangesApart sends each change of the controller alone, as a race between two of them would
-// make tests depend on each other. isStrict does so for all changes. That is slow, but spares a
-// server that deadlocks between them.
-func (st *stage) keepChangesApart(isStrict bool) {
-	if st.cluster.separation != nil {
-		st.cluster.separation.isOn.Store(true)
-		st.cluster.separation.isStrict.Store(isStrict)
-		st.cluster.separation.openUntil.Store(0)
-	}
 }
 
 // endsTest is true for a hang, as each further step would wait as long.

@@ -1,10 +1,10 @@
 package search_test
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -68,13 +68,7 @@ func TestANewerVersionKeepsWhatEachStepDoes(t *testing.T) {
 
 func TestACrashCostsOnlyItsOwnTests(t *testing.T) {
 	longtest.Medium(t)
-	o := options(t, func(c *tampered, req kmsg.Request, _ kmsg.Response) error {
-		if req.Key() != kmsg.DeleteGroups.Int16() {
-			return nil
-		}
-		c.crash = errors.New("panic: no such group")
-		return search.ErrClosed
-	})
+	o := options(t, crashAtDeleteGroups)
 	deleting := testsOf("commits", "DeleteGroups")[:3]
 	others := slices.DeleteFunc(testsOf("commits", ""), func(name string) bool { return slices.Contains(testsOf("", "DeleteGroups"), name) })
 	o.Tests = slices.Concat(deleting, others)
@@ -134,6 +128,45 @@ func TestAStopThatNoTestCausesAloneIsStillAFailure(t *testing.T) {
 	tries := searchStandIn(t, nodes, search.Options{Tests: asked[:20]}).Tries
 	if failed := withOutcome(tries, failure.Fails); !slices.Equal(failed, []string{search.SideBySide}) || len(withOutcome(tries, failure.Passes)) != 20 {
 		t.Errorf("%q fail, want only %s; %d of 20 pass", failed, search.SideBySide, len(withOutcome(tries, failure.Passes)))
+	}
+}
+
+// The nodes deadlock if a commit arrives while another request is under way.
+func deadlockingNodes() *standIn {
+	var lastArrival time.Time
+	return &standIn{swallows: func(n *standIn, req kmsg.Request) bool {
+		if req.Key() == kmsg.OffsetCommit.Int16() && time.Since(lastArrival) < tick {
+			n.isStopped = true
+		}
+		lastArrival = time.Now()
+		return n.isStopped && req.Key() != kmsg.ApiVersions.Int16()
+	}}
+}
+
+func TestADeadlockBetweenTestsCostsOnlyTheTestOfLoad(t *testing.T) {
+	longtest.Medium(t)
+	asked := slices.DeleteFunc(testsOf("commits/OffsetCommit", ""), func(name string) bool { return strings.Contains(name, "-kill") })
+	surveyed := searchStandIn(t, deadlockingNodes(), search.Options{Tests: asked}).Tries
+	if !slices.Equal(withOutcome(surveyed, failure.Fails), []string{search.SideBySide}) || len(withOutcome(surveyed, failure.Passes)) != len(asked) {
+		t.Errorf("%q fail, want only %s", withOutcome(surveyed, failure.Fails), search.SideBySide)
+	}
+	nodes := deadlockingNodes()
+	tries := searchStandIn(t, nodes, search.Options{Tests: asked, OldSymptoms: search.OldSymptoms(surveyed)}).Tries
+	if len(withOutcome(tries, failure.Passes)) != len(tries) || nodes.isStopped {
+		t.Errorf("want the tests to play in turn at once: %q fail", withOutcome(tries, failure.Fails))
+	}
+}
+
+func TestAStopThatOneTestCausesIsItsOwnFailure(t *testing.T) {
+	longtest.Medium(t)
+	nodes := &standIn{swallows: func(n *standIn, req kmsg.Request) bool {
+		n.isStopped = n.isStopped || req.Key() == kmsg.OffsetDelete.Int16()
+		return n.isStopped && req.Key() != kmsg.ApiVersions.Int16()
+	}}
+	guilty, innocent := testsOf("commits/OffsetDelete-2", ""), testsOf("topics/Metadata", "")
+	tries := searchStandIn(t, nodes, search.Options{Tests: slices.Concat(guilty, innocent)}).Tries
+	if failed := withOutcome(tries, failure.Fails); !slices.Equal(failed, guilty) || !slices.Equal(withOutcome(tries, failure.Passes), innocent) {
+		t.Errorf("%q fail, want only %q", failed, guilty)
 	}
 }
 

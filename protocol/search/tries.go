@@ -108,6 +108,8 @@ func lackingSymptom(request string) failure.Symptom {
 	return failure.Symptom{Finding: f.asFailure(Refused), Place: request, Value: "not offered"}
 }
 
+const clusterStopSignature = "cluster" + stopSuffix
+
 // upsetSymptom describes a crash or a stop, and records it as a finding of the search. cause is the
 // play that has caused it alone; nil if none has.
 func (s *searcher) upsetSymptom(upset error, cause *play) failure.Symptom {
@@ -117,7 +119,7 @@ func (s *searcher) upsetSymptom(upset error, cause *play) failure.Symptom {
 		Sentence: "a node ends by itself (" + reason + ")", Impact: clientharm.Crash, Facts: crashFacts(upset, nil),
 	}
 	if errors.Is(upset, errStopped) {
-		f.Harm, f.Signature, f.Impact = StoppedServing, "cluster"+stopSuffix, clientharm.Hang
+		f.Harm, f.Signature, f.Impact = StoppedServing, clusterStopSignature, clientharm.Hang
 		f.Sentence, f.Facts = reason, failure.Facts{Title: "The cluster stops serving"}
 	}
 	if cause != nil {

@@ -9,7 +9,7 @@ import (
 // This file judges a test without a baseline.
 
 // surveyTries is how often a build tries a test in which it differs from Kafka. The second try
-// confirms a failure, and shows whether the build repeats itself.
+// confirms a failure, and shows whether the build repeats itself. A crash needs none.
 const surveyTries = 2
 
 // NeedsRepeat reports whether these tries of a test are too few to stand for a build.
@@ -18,7 +18,8 @@ func NeedsRepeat(tries []failure.Try) bool {
 		return true
 	}
 	isPlain := len(tries[0].Symptoms) == 0 && tries[0].Outcome != failure.Undecided
-	return !isPlain && len(tries) < surveyTries
+	hasCrashed := slices.ContainsFunc(tries[0].Symptoms, func(s failure.Symptom) bool { return s.Rank == failure.Crash })
+	return !isPlain && !hasCrashed && len(tries) < surveyTries
 }
 
 func (t *Test) judgeAlone(accepted Acceptance) {

@@ -1,6 +1,7 @@
 package scoreboard
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -131,6 +132,8 @@ func gapOf(test string) string { return NoVerdictID + ":" + test }
 // Judge gives each test its standing and its next try, and the board its verdict.
 func (b *Board) Judge(accepted Acceptance) {
 	harmsOfBase, races := b.harmsOfBase(), b.racesOfBase()
+	allHarms := slices.Concat(slices.Collect(maps.Values(harmsOfBase))...)
+	mayRaceForData := slices.Contains(allHarms, failure.Loss) || slices.Contains(allHarms, failure.WrongData)
 	for _, t := range b.Tests {
 		t.Standing, t.Why, t.Evidence, t.Next = NotRun, "", nil, Tested
 		switch {
@@ -138,7 +141,7 @@ func (b *Board) Judge(accepted Acceptance) {
 		case b.Baseline == "":
 			t.judgeAlone(accepted)
 		default:
-			c := comparison{Test: t, canTryBase: b.CanTryBase, accepted: accepted, races: races}
+			c := comparison{Test: t, canTryBase: b.CanTryBase, accepted: accepted, races: races, mayRaceForData: mayRaceForData}
 			c.harmsInArea = harmsOfBase[failure.AreaOf(t.Name)]
 			c.judge()
 		}

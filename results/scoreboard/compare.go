@@ -18,18 +18,22 @@ const (
 	SightingsToConfirm = 4
 	// missesToSetAside tries without the news end its confirmation.
 	missesToSetAside = 2
+	// A baseline that harms data may have a race, which strikes any test now and then. So harm in
+	// another area must come twice, and stay away from the baseline for triesAgainstRace.
+	triesAgainstRace = 8
 	// muchMoreDamage is the factor by which a loss must grow to be news.
 	muchMoreDamage = 10
 )
 
 type comparison struct {
 	*Test
-	canTryBase  bool
-	accepted    Acceptance
-	harmsInArea []failure.Rank // of the baseline, in any test
-	races       baselineRaces
-	base        []failure.Try // those of Test.Base that count
-	racesFrom   int           // the first step that a race has struck
+	canTryBase     bool
+	accepted       Acceptance
+	harmsInArea    []failure.Rank // of the baseline, in any test
+	mayRaceForData bool           // the baseline harms data in some area
+	races          baselineRaces
+	base           []failure.Try // those of Test.Base that count
+	racesFrom      int           // the first step that a race has struck
 }
 
 // Compare gives a test that is on no board its standing and its next try. harmsOfBase are those
@@ -73,9 +77,12 @@ func (c *comparison) judge() {
 		c.Evidence[i].OnBase = c.onBase(&c.Evidence[i].Symptom)
 	}
 	open := c.accept(c.accepted)
+	isNewHarm := slices.ContainsFunc(open, func(e Evidence) bool { return c.isNewHarmToData(&e.Symptom) })
 	switch {
-	case slices.ContainsFunc(open, func(e Evidence) bool { return c.isNewHarmToData(&e.Symptom) }):
+	case isNewHarm && !c.mayRaceForData:
 		c.confirmOnBase(SightingsToConfirm)
+	case isNewHarm && c.countNewHarmsToData() > 1:
+		c.confirmOnBase(triesAgainstRace)
 	case len(open) > 0:
 		c.confirm(mostSeen(open, c.Tries, newsOf))
 	case len(c.Evidence) > 0:
@@ -183,6 +190,15 @@ func (c *comparison) isChanged(s *failure.Symptom) bool {
 
 func (c *comparison) isNewHarmToData(s *failure.Symptom) bool {
 	return s.HarmsData() && !slices.Contains(c.harmsInArea, s.Rank)
+}
+
+func (c *comparison) countNewHarmsToData() (sightings int) {
+	for _, try := range c.Tries {
+		if slices.ContainsFunc(try.Symptoms, func(s failure.Symptom) bool { return c.isNewHarmToData(&s) }) {
+			sightings++
+		}
+	}
+	return sightings
 }
 
 // doesMoreHarm reports whether a grave symptom is worse than all that the baseline has done in this

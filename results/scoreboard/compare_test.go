@@ -332,3 +332,30 @@ func TestWithoutAVerdictOfTheBaselineOnlyHarmThatIsNewInTheAreaCounts(t *testing
 		}
 	}
 }
+
+func TestALossThatTheBaselineHasInAnotherAreaMustComeTwice(t *testing.T) {
+	for name, c := range map[string]struct {
+		elsewhere failure.Try
+		tested    behaviour
+		want      Standing
+	}{
+		"once, and never on the baseline": {hanging, behaviour{losing(1), passing}, Worse},
+		"once":                            {losing(1), behaviour{losing(1), passing}, SetAside},
+		"twice":                           {losing(1), behaviour{losing(1), passing, losing(1), passing}, Worse},
+	} {
+		test := &Test{Name: "faults/writes/one"}
+		b := &Board{Baseline: "the base", CanTryBase: true, Tests: []*Test{test, {Name: "faults/groups/other"}}}
+		play(t, b, Acceptance{}, func(tried *Test, on Build, number int) failure.Try {
+			switch {
+			case tried != test:
+				return c.elsewhere
+			case on == Base:
+				return passing
+			}
+			return c.tested.try(number)
+		})
+		if test.Standing != c.want {
+			t.Errorf("%s: got %s, want %s", name, test.Standing, c.want)
+		}
+	}
+}
