@@ -36,8 +36,10 @@ const (
 	mostInTurn = 64
 )
 
+// needsMachineAlone is false for sequences with restarts, which mostly wait for the nodes.
 func (b batch) needsMachineAlone() bool {
-	return b.tests[0].kind == sequence && len(b.tests) > fewSequences && !b.playsInTurn
+	areMany := b.tests[0].kind == sequence && len(b.tests) > fewSequences
+	return areMany && !b.playsInTurn && search.PlotOf(b.tests[0].Name) == ""
 }
 
 // schedule is the series.Plan of a survey, or of the tested build's tries with their repeats.
@@ -83,11 +85,12 @@ func (s *schedule) due() []batch {
 	return slices.Concat(s.batchesOf(g.Base, needs(scoreboard.Base)), s.batchesOf(g.Build, needs(scoreboard.Tested)))
 }
 
-// batchesOf has a run for the probe, one for the sequences, and one for each other test.
+// batchesOf has a run for the probe, one for the sequences of each plot, and one for each other test.
 func (s *schedule) batchesOf(build *Build, isDue func(*scoreboard.Test) bool) []batch {
 	var batches []batch
-	together := s.triesOfSideBySide()
-	playsInTurn := search.HasOldStop(search.OldSymptoms(together))
+	ofBaseline := s.triesOfBaseline()
+	ofLoad := slices.DeleteFunc(slices.Clone(ofBaseline), func(try failure.Try) bool { return try.Test != search.SideBySide })
+	playsInTurn := search.HasOldStop(search.OldSymptoms(ofLoad))
 	for _, scored := range s.gate.board.Tests {
 		t := s.gate.tests[scored.Name]
 		if s.underWay[t] || !isDue(scored) {
@@ -96,26 +99,29 @@ func (s *schedule) batchesOf(build *Build, isDue func(*scoreboard.Test) bool) []
 		at := slices.IndexFunc(batches, func(b batch) bool { return b.hasRoomFor(t) })
 		if at < 0 {
 			at = len(batches)
-			batches = append(batches, batch{build: build, ofBaseline: slices.Clone(together), playsInTurn: playsInTurn})
+			batches = append(batches, batch{build: build, ofBaseline: ofBaseline, playsInTurn: playsInTurn})
 		}
 		batches[at].tests = append(batches[at].tests, t)
-		batches[at].ofBaseline = append(batches[at].ofBaseline, scored.Base...)
 	}
 	return batches
 }
 
 func (b batch) hasRoomFor(t *Test) bool {
 	isFull := t.kind == sequence && b.playsInTurn && len(b.tests) >= mostInTurn
-	return t.kind != wholeRun && b.tests[0].kind == t.kind && !isFull
+	isAlike := b.tests[0].kind == t.kind && search.PlotOf(b.tests[0].Name) == search.PlotOf(t.Name)
+	return t.kind != wholeRun && isAlike && !isFull
 }
 
-// triesOfSideBySide say whether the baseline bears sequences that play together.
-func (s *schedule) triesOfSideBySide() []failure.Try {
+// triesOfBaseline has those of all sequences, which the tests of load play too. In a survey, a lag
+// that a busy machine has caused must get its whole wait again.
+func (s *schedule) triesOfBaseline() []failure.Try {
 	tries := slices.Clone(s.gate.board.OtherBase)
 	for _, t := range s.gate.board.Tests {
 		tries = append(tries, t.Base...)
 	}
-	return slices.DeleteFunc(tries, func(try failure.Try) bool { return !strings.HasPrefix(try.Test, search.SideBySide) })
+	return slices.DeleteFunc(tries, func(try failure.Try) bool {
+		return !strings.HasPrefix(try.Test, search.TestPrefix) || (s.isSurvey && try.IsSpoilt)
+	})
 }
 
 // Next takes the tests in their order, so a repeat comes before the first tries that are left.

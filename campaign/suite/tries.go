@@ -43,7 +43,7 @@ search: {tests: %s, old_symptoms: %s}
 type batch struct {
 	build *Build
 	tests []*Test
-	// ofBaseline are the baseline's tries of these tests, as far as it has any.
+	// ofBaseline are the baseline's tries of sequences, as far as it has any.
 	ofBaseline  []failure.Try
 	playsInTurn bool // as the baseline has stopped serving under a wave
 	phase       string
@@ -55,7 +55,7 @@ func (b batch) name() string {
 		return b.tests[0].Name
 	}
 	group, _, _ := strings.Cut(b.tests[0].Name, "/")
-	return fmt.Sprintf("%d tests of %s", len(b.tests), group)
+	return fmt.Sprintf("%d tests of %s", len(b.tests), group+search.PlotOf(b.tests[0].Name))
 }
 
 func (b batch) scenario() string {

@@ -52,12 +52,16 @@ func (b *testBatch) play(ctx context.Context, cases []*testCase) error {
 		why := fmt.Sprintf("the nodes ended or stopped serving %d times before it could end", b.upsets)
 		b.endTest(c, failure.Try{Outcome: failure.Undecided, Why: why})
 	}
+	// These were in no wave, so they explain no upset of one.
+	defer func(ofWaves error) { b.unexplained = ofWaves }(b.unexplained)
 	for _, c := range cases {
 		switch {
-		case !isFatal(c):
+		case !isFatal(c), !c.isAsked:
 		case b.upsetting[c.fatal.kind.key]:
-			why := "its " + c.fatal.kind.name() + " ends or stops the baseline's nodes, and that of another test still does so"
-			b.endTest(c, failure.Try{Outcome: failure.Undecided, Why: why})
+			why := "its " + c.fatal.kind.name() + " ends a node of the baseline, and that of another test still does so"
+			try := skippedFor(Crash, crashSignature, why)
+			try.EndedAt = c.numbers[slices.Index(c.steps, c.fatal)]
+			b.endTest(c, try)
 		default:
 			if _, _, err := b.playTogether(ctx, []*testCase{c}); err != nil {
 				return err
@@ -78,12 +82,11 @@ func (b *testBatch) playUntilUpsetsEnd(ctx context.Context, cases []*testCase) (
 		}
 		b.report.Tries, b.report.Sequences = b.report.Tries[:reported], reported
 		b.server.playsInTurn = true
-		cases = slices.DeleteFunc(cases, func(c *testCase) bool { return !c.isAsked })
 		for _, c := range cases {
 			c.cuts = 0
 		}
 	}
-	return b.playInTurn(ctx, cases)
+	return b.playInTurn(ctx, slices.DeleteFunc(cases, func(c *testCase) bool { return !c.isAsked }))
 }
 
 // playInWaves ends at a stop, and goes on with new nodes after a crash. The tests without an upsetting request go first. The
@@ -196,8 +199,8 @@ func (b *testBatch) playTogether(ctx context.Context, cases []*testCase) (cut, s
 	if load, err := meter.Read(); err == nil && !isInterrupted && len(cases) > waveSize/2 {
 		b.server.suitWavesTo(load)
 	}
-	upset := b.confirmUpset(ctx)
 	isAlone := len(cases) == 1
+	upset := b.confirmUpset(ctx, isAlone)
 	for i, p := range plays {
 		switch {
 		case isAlone || !isInterrupted || (len(p.results) > 0 && !p.cut):
@@ -238,6 +241,8 @@ func (b *testBatch) performTests(ctx context.Context, cases []*testCase) ([]*pla
 		p.old = c.old
 		if !b.Server.Virtual() {
 			p.setupSteps = c.setupSteps()
+		}
+		if !b.Server.Virtual() && !b.server.playsInTurn {
 			p.endBy = time.Now().Add(machine.Stretch(waveTime))
 		}
 		plays = append(plays, p)
@@ -253,14 +258,14 @@ func (b *testBatch) performTests(ctx context.Context, cases []*testCase) ([]*pla
 
 // confirmUpset returns the crash or the stop that has ended the plays. It is nil if there was none,
 // or if the nodes serve again now that they are at rest.
-func (b *testBatch) confirmUpset(ctx context.Context) error {
+func (b *testBatch) confirmUpset(ctx context.Context, isAlone bool) error {
 	st := b.server
 	if st.cluster.stopped.Swap(false) && st.crashed() == nil {
-		if st.playsInTurn { // they have been at rest already
+		if st.playsInTurn && !isAlone { // they have been at rest, and no test is blamed yet
 			return fmt.Errorf("%w: %s", errStopped, st.service.failure)
 		}
 		st.renameCheck()
-		if failures := st.runProbes(ctx, st.service.probes, doubtAfter, false); len(failures) > 0 {
+		if failures := st.runProbes(ctx, st.service.probes, machine.Stretch(doubtAfter), false); len(failures) > 0 {
 			return fmt.Errorf("%w: %s", errStopped, failures[0])
 		}
 	}
@@ -280,7 +285,7 @@ func (b *testBatch) countUpset(upset error, isExplained bool) {
 	switch {
 	case isExplained && upset != nil && b.explainedStops >= b.stops:
 		b.unexplained = nil
-	case b.unexplained == nil:
+	case b.unexplained == nil, upset != nil && !isStop(upset) && isStop(b.unexplained):
 		b.unexplained = upset
 	}
 }

@@ -33,6 +33,16 @@ const (
 // plotEndings end the names of the tests with a plot.
 var plotEndings = map[string]string{"": "", string(killAll): "-kill-all", string(killOne + startOne): "-kill-one"}
 
+// PlotOf is the same for the tests that share their restarts, and "" for a test without any.
+func PlotOf(test string) string {
+	for _, ending := range plotEndings {
+		if ending != "" && strings.Contains(test, ending) {
+			return ending
+		}
+	}
+	return ""
+}
+
 // `make corpus` writes this file. It has a heading for each test, and then a line for each step.
 //
 //go:embed corpus.txt.gz

@@ -12,10 +12,6 @@ func (set codeSet) has(c code) bool {
 	return slices.ContainsFunc(set, func(e *kerr.Error) bool { return e.Code == int16(c) })
 }
 
-func (set codeSet) hasNamed(name string) bool {
-	return slices.ContainsFunc(set, func(e *kerr.Error) bool { return e.Message == name })
-}
-
 // passing are the errors of a cluster that is not ready. The request has had no effect, or may be
 // sent again without harm.
 var passing = codeSet{

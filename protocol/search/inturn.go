@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"soak/internal/node/machine"
 )
 
 // A server that has stopped serving under a wave may deadlock between any two requests. Its results
@@ -34,8 +36,8 @@ func (b *testBatch) playInTurn(ctx context.Context, open []*testCase) ([]*testCa
 		for _, c := range suspects {
 			c.cuts++
 		}
-		open = slices.Concat(cut, slices.DeleteFunc(open, func(c *testCase) bool { return slices.Contains(wave, c) }))
-		open = append(suspects, open...)
+		waiting := slices.DeleteFunc(open, func(c *testCase) bool { return slices.Contains(wave, c) })
+		open = slices.Concat(suspects, cut, waiting)
 	}
 	return open, nil
 }
@@ -55,7 +57,7 @@ func nextInTurn(open []*testCase) []*testCase {
 // doubtAfter is how long a failure of the service lasts until it ends all plays.
 func (st *stage) doubtAfter() time.Duration {
 	if st.playsInTurn {
-		return doubtInTurn
+		return machine.Stretch(doubtInTurn)
 	}
 	return doubtAfter
 }

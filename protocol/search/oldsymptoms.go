@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"soak/history/failure"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/node/machine"
 )
 
 // Most of a young server's time in the suite would go to waiting for its old bugs to pass. So a test
@@ -17,7 +19,7 @@ import (
 const oldPatience = time.Second
 
 // OldSymptoms makes the lines of Options.OldSymptoms from tries of the baseline. Each has a test, a
-// step and a signature.
+// step, a signature, and the value that came.
 func OldSymptoms(tries []failure.Try) []string {
 	var lines []string
 	for _, try := range tries {
@@ -27,7 +29,7 @@ func OldSymptoms(tries []failure.Try) []string {
 			case isUpset(signature):
 				lines = append(lines, fmt.Sprint(try.Test, " ", try.EndedAt, " ", signature))
 			case s.Step > 0 && (s.IsHarmful() || strings.HasPrefix(s.ID, string(Unanswered))):
-				lines = append(lines, fmt.Sprint(try.Test, " ", s.Step, " ", signature))
+				lines = append(lines, fmt.Sprint(try.Test, " ", s.Step, " ", signature, " ", s.Value))
 			}
 		}
 	}
@@ -39,17 +41,31 @@ func isUpset(signature string) bool {
 	return signature == crashSignature || signature == clusterStopSignature
 }
 
-// oldSignatures are the baseline's symptoms, by the step that has shown them.
+// oldSignatures are the baseline's symptoms, each with its value, by the step that has shown them.
 type oldSignatures map[*step][]string
 
-// hasHang reports whether the baseline has given a step no response, or an error that mostly passes.
-func (o oldSignatures) hasHang(s *step) bool {
-	isHang := func(old string) bool {
-		_, got, _ := strings.Cut(old, ":")
-		got, _, _ = strings.Cut(got, "-for-")
-		return got == "no-response" || passing.hasNamed(got) || lagging.hasNamed(got)
+// has reports whether the baseline has shown a difference at the same step, with the same value.
+func (o oldSignatures) has(d *difference) bool {
+	return len(o[d.step]) > 0 && slices.Contains(o[d.step], d.signature()+" "+show(d.got))
+}
+
+// patienceFor shortens the wait for a response that the baseline has not given.
+func (o oldSignatures) patienceFor(s *step, usual time.Duration) time.Duration {
+	if o.hasValue(s, show(silent)) {
+		return min(usual, machine.Stretch(oldPatience))
 	}
-	return slices.ContainsFunc(o[s], isHang)
+	return usual
+}
+
+// hasValue takes an error code, or the word for a response that is lost.
+func (o oldSignatures) hasValue(s *step, value string) bool {
+	return slices.ContainsFunc(o[s], func(old string) bool { return strings.HasSuffix(old, " "+value) })
+}
+
+// hasLasted reports whether a request still gets the error that it got for good from the baseline.
+func (o oldSignatures) hasLasted(s *step, got outcome, waited time.Duration) bool {
+	isOld := func(c code) bool { return o.hasValue(s, c.String()) }
+	return waited > oldPatience && slices.ContainsFunc(got.view.codes(), isOld)
 }
 
 // noteOldSymptoms passes over a line that it cannot read, which only costs time.
@@ -72,10 +88,18 @@ func (c *testCase) noteOldSymptoms(lines []string) {
 	}
 }
 
-// HasOldStop reports whether the baseline has stopped serving under tests that played together.
-// They then play in turn, and leave most of the machine idle.
-func HasOldStop(oldSymptoms []string) bool {
-	return slices.ContainsFunc(oldSymptoms, func(line string) bool {
-		return strings.HasPrefix(line, SideBySide) && strings.HasSuffix(line, clusterStopSignature)
-	})
+// HasOldStop reports whether the baseline has stopped serving in the waves without restarts. Their
+// tests then play in turn, and leave most of the machine idle.
+func HasOldStop(oldSymptoms []string) bool { return hasOldStop(oldSymptoms, SideBySide) }
+
+func hasOldStop(oldSymptoms []string, test string) bool {
+	return slices.Contains(oldSymptoms, fmt.Sprint(test, " 0 ", clusterStopSignature))
+}
+
+// skippedFor is the try of a test that was not played because of an old upset. It keeps that as its
+// symptom, as its gate may be the next one's baseline.
+func skippedFor(upset Harm, signature, why string) failure.Try {
+	f := Finding{Harm: upset, Signature: signature, Sentence: why, Impact: clientharm.Crash}
+	old := failure.Symptom{Finding: f.asFailure(upset), Place: string(upset)}
+	return failure.Try{Outcome: failure.Undecided, Why: why, Symptoms: []failure.Symptom{old}}
 }

@@ -310,9 +310,7 @@ func (p *play) collect(ctx context.Context, i int) {
 			if patience = p.pace.response; p.expected[j].after != i {
 				continue
 			}
-			if p.old.hasHang(p.steps[j]) {
-				patience = oldPatience
-			}
+			patience = p.old.patienceFor(p.steps[j], patience)
 		}
 		got := p.land(ctx, p.held[j], patience)
 		if got.lost == silent && p.expected == nil {
@@ -337,14 +335,11 @@ func (p *play) isNew(d *difference) bool {
 	return d.harm != Harmless && !p.known.has(d)
 }
 
-// isOld is true for a difference that the baseline has shown at the same step of this test.
-func (p *play) isOld(d *difference) bool { return slices.Contains(p.old[d.step], d.signature()) }
-
 // worthWaiting is true if differences may be a lag. One that only ends the sequence gets less time.
 // The first sight of harm to data gets more, as it counts even if it never repeats.
 func (p *play) worthWaiting(found []*difference, since time.Time) bool {
 	elapsed := p.stage.cluster.Now().Sub(since)
-	found = slices.DeleteFunc(found, p.isOld)
+	found = slices.DeleteFunc(found, p.old.has)
 	if slices.ContainsFunc(found, func(d *difference) bool { return d.parts }) {
 		return elapsed < p.pace.lag/8
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
-	"soak/internal/node/machine"
 )
 
 // flight is a request that is on its way.
@@ -158,9 +157,7 @@ func (p *play) exchange(ctx context.Context, s *step, want *result, wait time.Du
 	if s.repeatsItem() || s.namesNothing() { // its silence is no violation, so it is not worth a long wait
 		patience = p.pace.lag
 	}
-	if p.old.hasHang(s) {
-		patience = min(patience, machine.Stretch(oldPatience))
-	}
+	began := p.stage.cluster.Now()
 	again := p.retries(patience)
 	again(ctx)
 	for parts := p.split(ctx, s, s.fields); len(parts) > 0; parts = parts[1:] {
@@ -168,7 +165,7 @@ func (p *play) exchange(ctx context.Context, s *step, want *result, wait time.Du
 		if !ok {
 			return outcome{lost: closed}, nil
 		}
-		got := p.land(ctx, f, cmp.Or(wait, patience))
+		got := p.land(ctx, f, cmp.Or(wait, p.old.patienceFor(s, patience)))
 		if got.lost == silent && wait > 0 && len(parts) == 1 {
 			return got, f
 		}
@@ -178,8 +175,9 @@ func (p *play) exchange(ctx context.Context, s *step, want *result, wait time.Du
 		if ctx.Err() == nil {
 			p.stage.count(s, got)
 		}
+		isOld := p.old.hasLasted(s, got, p.stage.cluster.Now().Sub(began))
 		switch {
-		case p.notReady(f, got, want) && again(ctx):
+		case p.notReady(f, got, want) && !isOld && again(ctx):
 			p.world.forgetRoutes()
 			p.stage.forgetController(got)
 			parts = slices.Insert(parts, 1, p.retry(ctx, s, parts[0])...)

@@ -207,10 +207,10 @@ func (p *play) checkServiceAfter(ctx context.Context, i int, found []sighting) {
 		return
 	}
 	isLost := p.results[i].lost != "" && p.held[i] == nil
-	hasFailed, isNews := isLost, isLost && p.results[i].lost == silent && !p.old.hasHang(p.steps[i])
+	hasFailed, isNews := isLost, isLost && p.results[i].lost == silent && !p.old.hasValue(p.steps[i], show(silent))
 	for _, seen := range found {
 		if seen.mayBeOfStop() {
-			hasFailed, isNews = true, isNews || (p.isNew(seen.difference) && !p.isOld(seen.difference))
+			hasFailed, isNews = true, isNews || (p.isNew(seen.difference) && !p.old.has(seen.difference))
 		}
 	}
 	since := time.Now()

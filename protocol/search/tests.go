@@ -64,7 +64,6 @@ func (s *searcher) playTests(ctx context.Context) error {
 		s.second.traits.versions[kmsg.JoinGroup] = [2]int16{offered[0], firstWithMemberIDRequired - 1}
 	}
 	s.learnRefusedConfigs(ctx)
-	s.server.playsInTurn = HasOldStop(s.OldSymptoms)
 	byPlot, err := s.fitTests()
 	if err != nil {
 		return err
@@ -72,19 +71,21 @@ func (s *searcher) playTests(ctx context.Context) error {
 	upsetting := map[kmsg.Key]bool{}
 	for _, plot := range slices.Sorted(maps.Keys(plotEndings)) {
 		batch := testBatch{searcher: s, upsetting: upsetting}
-		wasInTurn := s.server.playsInTurn
+		wasInTurn := hasOldStop(s.OldSymptoms, SideBySide+plotEndings[plot])
+		s.server.playsInTurn = wasInTurn
 		if err := batch.play(ctx, byPlot[plot]); err != nil {
 			return err
 		}
-		together := failure.Try{Test: SideBySide + plotEndings[plot], Outcome: failure.Passes}
+		together := failure.Try{Outcome: failure.Passes}
 		if wasInTurn {
-			together.Outcome, together.Why = failure.Undecided, "sequences that play together have stopped the cluster, so they play in turn"
+			together = skippedFor(StoppedServing, clusterStopSignature, "sequences that play together have stopped the cluster, so they play in turn")
 		} else if len(byPlot[plot]) == 0 {
 			together.Outcome, together.Why = failure.Unsupported, "the server can have none of its sequences"
 		}
 		if batch.unexplained != nil && !(wasInTurn && isStop(batch.unexplained)) {
 			together.Add(s.upsetSymptom(batch.unexplained, nil))
 		}
+		together.Test = SideBySide + plotEndings[plot]
 		// An upset that no test explains is reported even if nobody has asked for this test.
 		if s.isAsked(together.Test) || together.Outcome == failure.Fails {
 			s.report.Tries = append(s.report.Tries, together)
@@ -103,7 +104,7 @@ func (s *searcher) fitTests() (map[string][]*testCase, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", t.Name, err)
 		}
-		addsLoad := s.isAsked(SideBySide+plotEndings[steps.plot()]) && !s.server.playsInTurn
+		addsLoad := s.isAsked(SideBySide + plotEndings[steps.plot()])
 		if len(steps) == 0 || (!s.isAsked(t.Name) && !addsLoad) {
 			continue
 		}

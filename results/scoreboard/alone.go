@@ -18,8 +18,9 @@ func NeedsRepeat(tries []failure.Try) bool {
 		return true
 	}
 	isPlain := len(tries[0].Symptoms) == 0 && tries[0].Outcome != failure.Undecided
-	hasCrashed := slices.ContainsFunc(tries[0].Symptoms, func(s failure.Symptom) bool { return s.Rank == failure.Crash })
-	return !isPlain && !hasCrashed && len(tries) < surveyTries
+	isOther := func(s failure.Symptom) bool { return s.IsHarmful() && s.Rank != failure.Crash }
+	hasOnlyCrashed := tries[0].Outcome == failure.Fails && !slices.ContainsFunc(tries[0].Symptoms, isOther)
+	return !isPlain && !hasOnlyCrashed && len(tries) < surveyTries
 }
 
 func (t *Test) judgeAlone(accepted Acceptance) {

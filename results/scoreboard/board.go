@@ -1,7 +1,6 @@
 package scoreboard
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -132,8 +131,7 @@ func gapOf(test string) string { return NoVerdictID + ":" + test }
 // Judge gives each test its standing and its next try, and the board its verdict.
 func (b *Board) Judge(accepted Acceptance) {
 	harmsOfBase, races := b.harmsOfBase(), b.racesOfBase()
-	allHarms := slices.Concat(slices.Collect(maps.Values(harmsOfBase))...)
-	mayRaceForData := slices.Contains(allHarms, failure.Loss) || slices.Contains(allHarms, failure.WrongData)
+	mayRaceForData := b.baseMayRaceForData()
 	for _, t := range b.Tests {
 		t.Standing, t.Why, t.Evidence, t.Next = NotRun, "", nil, Tested
 		switch {

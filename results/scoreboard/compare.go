@@ -18,7 +18,7 @@ const (
 	SightingsToConfirm = 4
 	// missesToSetAside tries without the news end its confirmation.
 	missesToSetAside = 2
-	// A baseline that harms data may have a race, which strikes any test now and then. So harm in
+	// A race of the baseline strikes any test now and then. If one may harm data, that harm in
 	// another area must come twice, and stay away from the baseline for triesAgainstRace.
 	triesAgainstRace = 8
 	// muchMoreDamage is the factor by which a loss must grow to be news.
@@ -30,7 +30,7 @@ type comparison struct {
 	canTryBase     bool
 	accepted       Acceptance
 	harmsInArea    []failure.Rank // of the baseline, in any test
-	mayRaceForData bool           // the baseline harms data in some area
+	mayRaceForData bool           // as Board.baseMayRaceForData says
 	races          baselineRaces
 	base           []failure.Try // those of Test.Base that count
 	racesFrom      int           // the first step that a race has struck

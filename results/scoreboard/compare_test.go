@@ -335,20 +335,20 @@ func TestWithoutAVerdictOfTheBaselineOnlyHarmThatIsNewInTheAreaCounts(t *testing
 
 func TestALossThatTheBaselineHasInAnotherAreaMustComeTwice(t *testing.T) {
 	for name, c := range map[string]struct {
-		elsewhere failure.Try
-		tested    behaviour
-		want      Standing
+		elsewhere, tested behaviour
+		want              Standing
 	}{
-		"once, and never on the baseline": {hanging, behaviour{losing(1), passing}, Worse},
-		"once":                            {losing(1), behaviour{losing(1), passing}, SetAside},
-		"twice":                           {losing(1), behaviour{losing(1), passing, losing(1), passing}, Worse},
+		"once, and never on the baseline":  {behaviour{hanging, passing}, behaviour{losing(1), passing}, Worse},
+		"once, and always on the baseline": {behaviour{losing(1)}, behaviour{losing(1), passing}, Worse},
+		"once":                             {behaviour{losing(1), passing}, behaviour{losing(1), passing}, SetAside},
+		"twice":                            {behaviour{losing(1), passing}, behaviour{losing(1), passing, losing(1), passing}, Worse},
 	} {
 		test := &Test{Name: "faults/writes/one"}
 		b := &Board{Baseline: "the base", CanTryBase: true, Tests: []*Test{test, {Name: "faults/groups/other"}}}
 		play(t, b, Acceptance{}, func(tried *Test, on Build, number int) failure.Try {
 			switch {
 			case tried != test:
-				return c.elsewhere
+				return c.elsewhere.try(number)
 			case on == Base:
 				return passing
 			}

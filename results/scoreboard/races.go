@@ -74,3 +74,12 @@ func (r baselineRaces) firstStep(tries []failure.Try) int {
 	}
 	return first
 }
+
+// baseMayRaceForData is true for a baseline that harms data in some test, and does not always
+// repeat itself.
+func (b *Board) baseMayRaceForData() bool {
+	harmsData := func(s failure.Symptom) bool { return s.HarmsData() }
+	isUnsteady := func(t *Test) bool { return len(t.Base) > 1 && differFromEachOther(t.Base) }
+	return slices.ContainsFunc(b.Tests, isUnsteady) &&
+		slices.ContainsFunc(b.Tests, func(t *Test) bool { return slices.ContainsFunc(symptomsOf(t.Base), harmsData) })
+}
