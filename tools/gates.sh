@@ -12,11 +12,11 @@ for trial in "${@:6}"; do
   *) echo "error: $trial begins with neither green: nor red:" >&2 && exit 2 ;;
   esac
   log=$out/gate-$((++number)).log began=$SECONDS
-  "$soak" gate --driver process --profile "$profile" --out "$out" \
+  "$soak" gate --fail-fast --driver process --profile "$profile" --out "$out" \
     --set "$variable=${trial#*:}" --baseline "$variable=$base" >"$log" 2>&1
   code=$?
   echo "$trial: exit $code after $((SECONDS - began)) s, in $log"
-  grep -E '^(HOLDS|VIOLATED|INCONCLUSIVE|error|not judged|time) ' "$log"
+  grep -E '^(PASSED|FAILED|INCONCLUSIVE|error:?|failure|not judged|time) ' "$log"
   [ "$code" = "$wanted" ] || failed=1
 done
 exit "$failed"

@@ -34,6 +34,8 @@ type Options struct {
 	Runs child.Runner
 	Work string // a folder for the runs under way, which Run removes
 	Jobs int    // the most runs at a time; 0: as many as the profile and the machine allow
+	// FailFast ends the suite as soon as the gate is red.
+	FailFast bool
 	// Cache is the folder for the tries of surveyed builds.
 	Cache string
 
@@ -43,6 +45,9 @@ type Options struct {
 // ErrOnBaseline is in the chain of an error that the survey of the baseline has met.
 var ErrOnBaseline = errors.New("on the baseline")
 
+// errRed ends a suite with FailFast.
+var errRed = errors.New("the gate is red")
+
 // gateRun is one call of Run.
 type gateRun struct {
 	Options
@@ -51,6 +56,8 @@ type gateRun struct {
 	byName map[string]*scoreboard.Test
 	cache  cache
 	limits series.Limits
+	// wasBusy says that programs outside this gate have slowed the machine down at the end of some run.
+	wasBusy bool
 }
 
 // Run tries the tests until each has its standing, or ctx ends. The board is never nil.
@@ -63,6 +70,8 @@ func Run(ctx context.Context, o Options) (*scoreboard.Board, error) {
 	err := g.run(ctx)
 	if ctx.Err() != nil {
 		g.board.Cut, err = "the suite was interrupted", nil
+	} else if errors.Is(err, errRed) {
+		g.board.Cut, err = "the suite has ended at its first failure", nil
 	} else if err != nil {
 		g.board.Cut = "the suite has ended with an error"
 	}
@@ -163,7 +172,7 @@ func (g *gateRun) remember(b *Build, triesOf func(*scoreboard.Test) []failure.Tr
 	for _, t := range g.board.Tests {
 		surveyed[t.Digest] = triesOf(t)
 	}
-	if err := g.cache.store(b, surveyed); err != nil {
+	if err := g.cache.store(b, surveyed, g.wasBusy); err != nil {
 		return fmt.Errorf("storing the results in the cache: %w", err)
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"soak/campaign/child"
 	"soak/campaign/internal/series"
 	"soak/history/failure"
+	"soak/internal/node/machine"
 	"soak/protocol/search"
 	"soak/results/scoreboard"
 	"soak/results/words"
@@ -49,6 +50,7 @@ type schedule struct {
 	isAlone  bool           // only batches that need the machine alone begin now
 	underWay map[*Test]bool // in some run
 	lastEnd  time.Time
+	cancel   context.CancelFunc // ends the runs under way
 }
 
 // tryUntilJudged makes runs until no test needs another try.
@@ -161,6 +163,7 @@ func (s *schedule) makeRuns(ctx context.Context, limits series.Limits) error {
 	runs.Out, runs.Transient = s.gate.Work, true
 	ofSeries, cancel := context.WithCancel(ctx)
 	defer cancel()
+	s.cancel = cancel
 	err := series.Local(s, limits, func(b batch) (timedTries, error) {
 		if tries := b.build.triesWithoutRun(b.tests[0]); len(b.tests) == 1 && tries != nil { // only one build offers it
 			return timedTries{tries: tries}, nil
@@ -201,13 +204,26 @@ func (s *schedule) Record(b batch, made timedTries, _ series.Crowd) error {
 	}
 	g.board.AddTime(b.phase, time.Since(s.lastEnd))
 	s.lastEnd = time.Now()
+	g.wasBusy = g.wasBusy || machine.IsBusy()
 	name := b.name()
 	if onBase && !s.isSurvey {
 		name += " on the baseline"
 	}
 	took := words.Duration(made.took.Round(time.Second))
 	g.Say("%-16s %3d/%d  %s: %s (%s)", b.phase, s.countTried(), len(g.board.Tests), name, outcomeWords(outcomes), took)
-	return nil
+	return s.endIfRed()
+}
+
+func (s *schedule) endIfRed() error {
+	g := s.gate
+	if !g.FailFast || s.isSurvey {
+		return nil
+	}
+	if g.board.Judge(g.Accepted); !g.board.IsRed() {
+		return nil
+	}
+	s.cancel()
+	return errRed
 }
 
 func (s *schedule) countTried() (count int) {

@@ -52,7 +52,7 @@ func TestTheCacheKeepsOnlyWhatStandsForABuild(t *testing.T) {
 	err := c.store(build, cachedTries{
 		"judged": {{Outcome: failure.Fails, IsSpoilt: true, Folder: "gone"}},
 		"spoilt": {{Outcome: failure.Undecided, IsSpoilt: true}, {Outcome: failure.Passes}},
-	})
+	}, true)
 	got := c.read(build)
 	if err != nil || len(got) != 1 || got["judged"][0].Folder != "" {
 		t.Errorf("the cache has %+v, want only the judged test, without its folder: %v", got, err)

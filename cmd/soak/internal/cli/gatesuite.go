@@ -30,6 +30,7 @@ type suiteGate struct {
 	patterns []string
 	own      string
 	list     bool
+	failFast bool
 }
 
 // suiteRequest is what the suite takes from the flags that all gates have.
@@ -43,7 +44,7 @@ type suiteRequest struct {
 
 // These flags of `soak gate` mean something only with the suite, or only without it.
 var (
-	onlyOfSuite = []string{"driver", "bug", "test", "tests", "list"}
+	onlyOfSuite = []string{"driver", "bug", "test", "tests", "list", "fail-fast"}
 	notOfSuite  = []string{"threshold", "failed", "on"}
 )
 
@@ -55,6 +56,7 @@ func (f *suiteGate) add(c *cobra.Command) {
 	fs.StringArrayVar(&f.patterns, "test", nil, "run only this test of the suite, or this area, such as faults/writes; may be repeated")
 	fs.StringVar(&f.own, "tests", "", "also run each scenario file in this folder as a test of the suite")
 	fs.BoolVar(&f.list, "list", false, "print the names of the suite's tests, and run none")
+	fs.BoolVar(&f.failFast, "fail-fast", false, "end the suite as soon as one test has made the gate red")
 }
 
 // isAsked reports whether the flags name a server, and neither a gate file nor settings.
@@ -157,7 +159,7 @@ func (f *suiteGate) prepare(e *env, r suiteRequest) (o suite.Options, err error)
 		Board: scoreboard.Board{Label: r.label, Started: now, Shard: r.part.String(), Command: f.command(e, server)},
 		Runs:  e.childRuns(e.out), Jobs: r.jobs, Cache: filepath.Join(e.out, suite.CacheFolder), Say: e.say,
 	}
-	o.Accepted.Now = now
+	o.Accepted.Now, o.FailFast = now, f.failFast
 	if o.Accepted.File, err = loadKnown(r.knownFile); err != nil {
 		return o, err
 	}

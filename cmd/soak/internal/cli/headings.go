@@ -80,7 +80,7 @@ var helpSections = map[string][]section{
 	},
 	"soak gate": {
 		under("the server, without a gate file", "profile release set image driver bug"),
-		under("choose tests of the suite", "test tests list"),
+		under("choose tests of the suite", "test tests list fail-fast"),
 		under("test your broker settings instead", "config"),
 		under("several runs at a time", "jobs"),
 		under("on several machines", "shard"),
