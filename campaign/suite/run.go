@@ -117,7 +117,6 @@ func (g *gateRun) chooseLimits() (series.Limits, error) {
 	}
 	if g.Build.profile.SideBySide {
 		limits.Room = &series.Room{Read: machine.NewMeter().Read}
-		limits.Least = 2 // these runs mostly wait
 	} else {
 		limits.Jobs = 1
 	}

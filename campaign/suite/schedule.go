@@ -32,15 +32,13 @@ const (
 const (
 	// fewSequences may play beside other runs. More of them fill the machine, and a response that comes
 	// late changes their results.
-	fewSequences = 12
+	fewSequences = 16
 	// mostInTurn are the sequences of a run in which they play one at a time.
 	mostInTurn = 64
 )
 
-// needsMachineAlone is false for sequences with restarts, which mostly wait for the nodes.
 func (b batch) needsMachineAlone() bool {
-	areMany := b.tests[0].kind == sequence && len(b.tests) > fewSequences
-	return areMany && !b.playsInTurn && search.PlotOf(b.tests[0].Name) == ""
+	return b.tests[0].kind == sequence && len(b.tests) > fewSequences && !b.playsInTurn
 }
 
 // schedule is the series.Plan of a survey, or of the tested build's tries with their repeats.

@@ -36,9 +36,9 @@ func countAlone(batches []batch) (count int) {
 	return count
 }
 
-func TestOnlyWavesWithoutRestartsHaveTheMachineAlone(t *testing.T) {
-	if alone := countAlone(scheduleAgainst().due()); alone != 1 {
-		t.Errorf("%d runs have the machine alone, want one", alone)
+func TestOnlyLargeWavesHaveTheMachineAlone(t *testing.T) {
+	if alone := countAlone(scheduleAgainst().due()); alone != 2 {
+		t.Errorf("%d runs have the machine alone, want the plain sequences and those that kill all nodes", alone)
 	}
 	stopped := failure.Try{Test: search.SideBySide}
 	stopped.Add(failure.Symptom{Finding: failure.Finding{Name: failure.Name{ID: "stopped-serving:cluster:stopped"}, Rank: failure.Stop}})
