@@ -71,8 +71,18 @@ func (b batch) scenario() string {
 	if first.kind == probeCheck {
 		return fmt.Sprintf(requestsScenario, "probe", "9s", list, "[]")
 	}
-	old, _ := json.Marshal(append([]string{}, search.OldSymptoms(b.ofBaseline)...))
+	old, _ := json.Marshal(b.oldSymptoms(names))
 	return fmt.Sprintf(requestsScenario, "sequences", "3s", list, old)
+}
+
+// oldSymptoms are those of the named tests. A test of load plays all others, and concerns them all.
+func (b batch) oldSymptoms(names []string) []string {
+	isOfLoad := func(name string) bool { return strings.HasPrefix(name, search.SideBySide) }
+	hasLoad := slices.ContainsFunc(names, isOfLoad)
+	isNeedless := func(try failure.Try) bool {
+		return !hasLoad && !isOfLoad(try.Test) && !slices.Contains(names, try.Test)
+	}
+	return append([]string{}, search.OldSymptoms(slices.DeleteFunc(slices.Clone(b.ofBaseline), isNeedless))...)
 }
 
 // ProbeScenario is that of a run with all checks of the probe.

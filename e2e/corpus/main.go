@@ -87,6 +87,9 @@ func agreedSteps(tries []failure.Try, steps int) int {
 		if try.EndedAt > 0 {
 			steps = min(steps, try.EndedAt-1)
 		}
+		if try.PartedAt > 0 {
+			steps = min(steps, try.PartedAt-1)
+		}
 		for _, s := range try.Symptoms {
 			steps = min(steps, max(s.Step-1, 0))
 		}

@@ -24,6 +24,9 @@ type Try struct {
 	Symptoms []Symptom `json:"symptoms,omitempty"`
 	// EndedAt is the step at which a sequence has ended early, from 1; 0 if it came to its end.
 	EndedAt int `json:"ended_at,omitempty"`
+	// PartedAt is the step after which the server's state was no longer Kafka's; 0 if it stayed so.
+	// Later symptoms are harmless, and compare only with those of a try that has parted there too.
+	PartedAt int `json:"parted_at,omitempty"`
 	// IsChecked says that checkers have read a whole run. Even an undecided one had no violation then.
 	IsChecked bool `json:"checked,omitempty"`
 	// IsSpoilt says that the machine lacked CPU time, or that Soak has failed. That may explain a

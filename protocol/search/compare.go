@@ -156,9 +156,13 @@ func (c *comparison) add(d *difference) {
 	d.oldVersion = !c.of.stage.clientsSend(c.step.kind.key, c.step.version)
 	d.rollsByDefault, d.dropsMetadata = c.of.stage.rollsByDefault, c.of.stage.dropsMetadata
 	d.strict = c.of.stage.exact || d.signature() == c.of.stage.tested
-	if judge(d) {
-		c.found = append(c.found, d)
+	if !judge(d) {
+		return
 	}
+	if c.of.hasParted() {
+		d.excuseAsParted()
+	}
+	c.found = append(c.found, d)
 }
 
 // objects compares the fields that both versions have.

@@ -25,10 +25,12 @@ func OldSymptoms(tries []failure.Try) []string {
 	for _, try := range tries {
 		for _, s := range try.Symptoms {
 			_, signature, _ := strings.Cut(s.ID, ":")
+			isAfterParting := try.PartedAt > 0 && s.Step >= try.PartedAt
+			hasCostTime := isAfterParting || s.IsHarmful() || strings.HasPrefix(s.ID, string(Unanswered))
 			switch {
 			case isUpset(signature):
 				lines = append(lines, fmt.Sprint(try.Test, " ", try.EndedAt, " ", signature))
-			case s.Step > 0 && (s.IsHarmful() || strings.HasPrefix(s.ID, string(Unanswered))):
+			case s.Step > 0 && hasCostTime:
 				lines = append(lines, fmt.Sprint(try.Test, " ", s.Step, " ", signature, " ", s.Value))
 			}
 		}

@@ -58,10 +58,11 @@ type play struct {
 	stressed []area            // by its generator
 
 	// Only of a test. All plays of a wave take their setupSteps before any goes on.
-	setupSteps int
-	vainWaits  time.Duration // for differences that have not passed
-	old        oldSignatures
-	hasMetStop bool // the check of the service has failed after one of its steps
+	setupSteps  int
+	vainWaits   time.Duration // for differences that have not passed
+	old         oldSignatures
+	partedAfter int  // so many steps; 0 if it has not parted
+	hasMetStop  bool // the check of the service has failed after one of its steps
 
 	// Only of a ruled play. reference is what the second server has got; nil if it has not played.
 	acls         *protocolrules.ACLs
@@ -153,6 +154,7 @@ func (p *play) advance(ctx context.Context) disruption {
 			if len(p.found) > earlier {
 				p.vainWaits += p.stage.cluster.Now().Sub(began)
 			}
+			p.endIfSlow(p.stage.cluster.Now().Sub(began))
 			if ctx.Err() == nil {
 				p.judged = i + 1
 			}
@@ -340,6 +342,9 @@ func (p *play) isNew(d *difference) bool {
 func (p *play) worthWaiting(found []*difference, since time.Time) bool {
 	elapsed := p.stage.cluster.Now().Sub(since)
 	found = slices.DeleteFunc(found, p.old.has)
+	if p.hasParted() {
+		return elapsed < p.pace.lag/8 && slices.ContainsFunc(found, func(d *difference) bool { return !d.mayVary() })
+	}
 	if slices.ContainsFunc(found, func(d *difference) bool { return d.parts }) {
 		return elapsed < p.pace.lag/8
 	}
@@ -389,6 +394,9 @@ func (p *play) judge(j, i int) {
 		}
 		p.seen[s.String()] = got
 	}
+	if p.hasParted() {
+		found = found[:min(len(found), mostOfPartedStep)]
+	}
 	p.stage.compared(s, !p.expected[j].alone && want.lost == "")
 	lawfulPart := slices.ContainsFunc(found, func(d *difference) bool { return d.parts && d.lawful })
 	for _, d := range found {
@@ -396,9 +404,12 @@ func (p *play) judge(j, i int) {
 			p.ended = p.ended || p.isNew(d)
 		} else if d.harm == Harmless || !lawfulPart {
 			p.found = append(p.found, sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: got, want: want})
-			p.ended = p.ended || d.parts || p.isNew(d) && !p.goesOn
+			p.ended = p.ended || p.isNew(d) && !p.goesOn
+			if d.parts {
+				p.part(i, s, got)
+			}
 			p.ended = p.ended || (p.isTest && d.endsTest())
-			if p.isTest && !p.met.has(d) {
+			if p.isTest && !p.met.has(d) && !p.hasParted() {
 				p.stage.countLasting(d)
 			}
 			if (p.isDrawn() || p.isTest) && d.harm != Harmless {

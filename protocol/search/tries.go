@@ -18,6 +18,9 @@ func (s *searcher) tryOf(c *testCase, p *play) failure.Try {
 	if played := len(p.results); played < len(c.steps) {
 		try.EndedAt = c.numbers[max(played-1, 0)]
 	}
+	if p.partedAfter > 0 {
+		try.PartedAt = c.numbers[p.partedAfter-1]
+	}
 	if p.outOfTime {
 		try.Outcome, try.Why = failure.Undecided, "the time of the sequences was over before its end"
 	} else if len(p.results) == 0 {
@@ -30,7 +33,7 @@ func (s *searcher) tryOf(c *testCase, p *play) failure.Try {
 		at := slices.Index(c.steps, seen.step)
 		// The tests of topics judge their creation. Its old bugs must not fail all others.
 		isOfSetup := at < c.setupSteps() && at+1 < len(p.results) && !c.testsCreation()
-		if seen.mayVary() || isOfSetup {
+		if seen.mayVary() || (isOfSetup && !seen.parts) {
 			continue
 		}
 		f := describe(seen, seen.steps.sent(seen.results))

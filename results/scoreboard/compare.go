@@ -145,7 +145,7 @@ func (c *comparison) newsOf(try *failure.Try, isFlaky bool) []failure.Symptom {
 	var news []failure.Symptom
 	for _, s := range try.Symptoms {
 		isComparable := !isFlaky && s.Step < c.racesFrom
-		isChange := isComparable && c.hasReached(&s) && c.isChanged(&s)
+		isChange := isComparable && c.hasReached(try, &s) && c.isChanged(&s)
 		if isChange || c.isNewHarmToData(&s) || c.doesMoreHarm(&s) {
 			news = append(news, s)
 		}
@@ -164,11 +164,14 @@ func (c *comparison) hasLostVerdict(try *failure.Try) bool {
 	return try.Outcome == failure.Undecided && was.Outcome == failure.Passes
 }
 
-// hasReached is false for a place that the baseline never got to. A build that fixes a bug, or adds
-// a feature, is not to blame for what lies behind.
-func (c *comparison) hasReached(s *failure.Symptom) bool {
+// hasReached is false for a place that the baseline never got to, or only in another state. A build
+// that fixes a bug, or adds a feature, is not to blame for what lies behind.
+func (c *comparison) hasReached(of *failure.Try, s *failure.Symptom) bool {
+	isBeyond := func(step int) bool { return step > 0 && s.Step > step }
 	return slices.ContainsFunc(c.base, func(try failure.Try) bool {
-		return (try.IsDecided() || try.IsChecked) && (try.EndedAt == 0 || s.Step <= try.EndedAt)
+		statesDiffer := try.PartedAt != of.PartedAt && (isBeyond(try.PartedAt) || isBeyond(of.PartedAt))
+		hasResult := try.IsDecided() || try.IsChecked
+		return hasResult && !isBeyond(try.EndedAt) && !statesDiffer
 	})
 }
 

@@ -359,3 +359,25 @@ func TestALossThatTheBaselineHasInAnotherAreaMustComeTwice(t *testing.T) {
 		}
 	}
 }
+
+func TestResponsesAfterAPartingCompareOnlyInTheSameState(t *testing.T) {
+	partedAt := func(step int, value string) failure.Try {
+		try := showing(symptom("Heartbeat", value, failure.Harmless))
+		try.PartedAt = step
+		return try
+	}
+	for name, c := range map[string]struct {
+		tested failure.Try
+		want   Standing
+	}{
+		"the same response":          {partedAt(2, "ILLEGAL_GENERATION"), Same},
+		"another response":           {partedAt(2, "NONE"), Worse},
+		"after a fix of the parting": {partedAt(4, "NONE"), Same},
+		"without a parting":          {partedAt(0, "NONE"), Same},
+	} {
+		_, test := compareBuilds(t, behaviour{partedAt(2, "ILLEGAL_GENERATION")}, behaviour{c.tested}, Acceptance{})
+		if test.Standing != c.want {
+			t.Errorf("%s: got %s, want %s", name, test.Standing, c.want)
+		}
+	}
+}
