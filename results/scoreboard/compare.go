@@ -232,9 +232,12 @@ func (c *comparison) onBase(s *failure.Symptom) string {
 		if old.Place == s.Place {
 			return words
 		}
-		if s.Step > 0 && old.Step == s.Step && old.IsHarmful() {
+		if s.Step > 0 && old.Step == s.Step {
 			atStep = words
 		}
+	}
+	if s.Step > 0 && !c.hasReached(&c.Tries[len(c.Tries)-1], s) {
+		return "it has differed from Kafka at an earlier step"
 	}
 	return atStep
 }

@@ -381,3 +381,11 @@ func TestResponsesAfterAPartingCompareOnlyInTheSameState(t *testing.T) {
 		}
 	}
 }
+
+func TestARowShowsAHarmlessResponseOfTheBaselineInTheSameStep(t *testing.T) {
+	refused := showing(symptom("ErrorCode", "DUPLICATE_SEQUENCE_NUMBER", failure.Harmless))
+	_, test := compareBuilds(t, behaviour{refused}, behaviour{showing(symptom("BaseOffset", "1", failure.WrongData))}, Acceptance{})
+	if got := test.Evidence[0].OnBase; got != "DUPLICATE_SEQUENCE_NUMBER" {
+		t.Errorf("the baseline's response is %q", got)
+	}
+}
