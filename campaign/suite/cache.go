@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"soak/history"
 	"soak/history/failure"
@@ -40,13 +41,16 @@ func (c cache) read(b *Build) cachedTries {
 	return tries
 }
 
-// store adds tries to those of a build. It leaves out a test that other programs have spoilt, which
-// would otherwise stay blind for as long as the build is the baseline. A server that fills the machine
-// by itself would do so again in each gate.
+// store adds tries to those of a build. It leaves out a test that the machine has spoilt, which
+// would otherwise stay blind for as long as the build is the baseline. But a server that fills an
+// idle machine under a fault would do so again in each gate.
 func (c cache) store(b *Build, surveyed cachedTries, wasBusy bool) error {
 	all := c.read(b)
 	for digest, tries := range surveyed {
-		isLost := func(try failure.Try) bool { return wasBusy && try.IsSpoilt && try.Outcome == failure.Undecided }
+		isLost := func(try failure.Try) bool {
+			isOwnLoad := !wasBusy && strings.HasPrefix(try.Test, faultPrefix)
+			return try.IsSpoilt && try.Outcome == failure.Undecided && !isOwnLoad
+		}
 		if len(tries) > 0 && !slices.ContainsFunc(tries, isLost) {
 			all[digest] = withoutFolders(tries)
 		}

@@ -56,7 +56,8 @@ type gateRun struct {
 	byName map[string]*scoreboard.Test
 	cache  cache
 	limits series.Limits
-	// wasBusy says that programs outside this gate have slowed the machine down at the end of some run.
+	// wasBusy says that programs outside this gate have slowed the machine down at the end of some
+	// run.
 	wasBusy bool
 }
 

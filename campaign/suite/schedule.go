@@ -30,8 +30,8 @@ const (
 )
 
 const (
-	// fewSequences may play beside other runs. More of them fill the machine, and a response that comes
-	// late changes their results.
+	// fewSequences may play beside other runs. More of them fill the machine, and a response that
+	// comes late changes their results.
 	fewSequences = 16
 	// mostInTurn are the sequences of a run in which they play one at a time.
 	mostInTurn = 64
@@ -48,6 +48,7 @@ type schedule struct {
 	isAlone  bool           // only batches that need the machine alone begin now
 	underWay map[*Test]bool // in some run
 	lastEnd  time.Time
+	hasEnded bool               // at its first failure
 	cancel   context.CancelFunc // ends the runs under way
 }
 
@@ -85,7 +86,8 @@ func (s *schedule) due() []batch {
 	return slices.Concat(s.batchesOf(g.Base, needs(scoreboard.Base)), s.batchesOf(g.Build, needs(scoreboard.Tested)))
 }
 
-// batchesOf has a run for the probe, one for the sequences of each plot, and one for each other test.
+// batchesOf has a run for the probe, one for the sequences of each plot, and one for each other
+// test.
 func (s *schedule) batchesOf(build *Build, isDue func(*scoreboard.Test) bool) []batch {
 	var batches []batch
 	ofBaseline := s.triesOfBaseline()
@@ -183,6 +185,9 @@ func (s *schedule) makeRuns(ctx context.Context, limits series.Limits) error {
 
 // Record counts the time since the last end towards the phase of this run.
 func (s *schedule) Record(b batch, made timedTries, _ series.Crowd) error {
+	if s.hasEnded {
+		return nil
+	}
 	g, onBase := s.gate, b.build != s.gate.Build
 	for _, t := range b.tests {
 		delete(s.underWay, t)
@@ -217,9 +222,13 @@ func (s *schedule) endIfRed() error {
 	if !g.FailFast || s.isSurvey {
 		return nil
 	}
-	if g.board.Judge(g.Accepted); !g.board.IsRed() {
+	g.board.Judge(g.Accepted)
+	// Further tries of the baseline may show that the red sequence has met one of its races.
+	isInDoubt := func(t *scoreboard.Test) bool { return t.Next == scoreboard.Base && g.tests[t.Name].kind == sequence }
+	if !g.board.IsRed() || slices.ContainsFunc(g.board.Tests, isInDoubt) {
 		return nil
 	}
+	s.hasEnded = true
 	s.cancel()
 	return errRed
 }

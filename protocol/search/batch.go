@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -40,33 +41,14 @@ type testBatch struct {
 	unexplained           error         // the first upset, until a test causes one alone
 }
 
-// play leaves the tests that have upset the baseline for last. Each of them costs new nodes, so
-// one stands for all that have done it with the same request, as long as it does so again.
 func (b *testBatch) play(ctx context.Context, cases []*testCase) error {
-	isFatal := func(c *testCase) bool { return c.fatal != nil }
-	left, err := b.playUntilUpsetsEnd(ctx, slices.DeleteFunc(slices.Clone(cases), isFatal))
+	left, err := b.playUntilUpsetsEnd(ctx, cases)
 	if err != nil {
 		return err
 	}
 	for _, c := range left {
 		why := fmt.Sprintf("the nodes ended or stopped serving %d times before it could end", b.upsets)
 		b.endTest(c, failure.Try{Outcome: failure.Undecided, Why: why})
-	}
-	// These were in no wave, so they explain no upset of one.
-	defer func(ofWaves error) { b.unexplained = ofWaves }(b.unexplained)
-	for _, c := range cases {
-		switch {
-		case !isFatal(c), !c.isAsked:
-		case b.upsetting[c.fatal.kind.key]:
-			why := "its " + c.fatal.kind.name() + " ends a node of the baseline, and that of another test still does so"
-			try := skippedFor(Crash, crashSignature, why)
-			try.EndedAt = c.numbers[slices.Index(c.steps, c.fatal)]
-			b.endTest(c, try)
-		default:
-			if _, _, err := b.playTogether(ctx, []*testCase{c}); err != nil {
-				return err
-			}
-		}
 	}
 	return nil
 }
@@ -206,6 +188,11 @@ func (b *testBatch) playTogether(ctx context.Context, cases []*testCase) (cut, s
 		case isAlone || !isInterrupted || (len(p.results) > 0 && !p.cut):
 			try := b.tryOf(cases[i], p)
 			if isAlone && upset != nil {
+				// The lost response is the upset itself, and a test that is spared it must compare.
+				isLost := func(s failure.Symptom) bool {
+					return s.Step == try.EndedAt && strings.HasPrefix(s.ID, string(Unanswered))
+				}
+				try.Symptoms = slices.DeleteFunc(try.Symptoms, isLost)
 				try.Add(b.upsetSymptom(upset, p))
 				b.noteUpsetting(p, upset)
 			}

@@ -62,6 +62,8 @@ type difference struct {
 	consequence clientharm.Consequence // of a harmless one, it says why
 	lawful      bool                   // a correct server may show it
 	parts       bool                   // the two servers are in different states from here on
+
+	isAfterParting bool // of a test that has gone on
 }
 
 // field is the name of the field itself. The way to it varies with the version.

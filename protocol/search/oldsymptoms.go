@@ -1,22 +1,29 @@
 package search
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/history/failure"
 	"soak/internal/kafka/clientharm"
 	"soak/internal/node/machine"
 )
 
-// Most of a young server's time in the suite would go to waiting for its old bugs to pass. So a test
-// is told what the baseline has shown at each step, and hardly waits if it gets the same.
+// Most of a young server's time in the suite would go to waiting for its old bugs to pass. So a
+// test is told what the baseline has shown at each step, and hardly waits if it gets the same.
 
 // oldPatience is how long a request waits that has hung on the baseline. A fix shows within it.
 const oldPatience = time.Second
+
+// partedMark begins the signature of a symptom after a parting. A build that has not parted must
+// wait as usual there, as its difference would be a failure.
+const partedMark = "parted:"
 
 // OldSymptoms makes the lines of Options.OldSymptoms from tries of the baseline. Each has a test, a
 // step, a signature, and the value that came.
@@ -30,6 +37,8 @@ func OldSymptoms(tries []failure.Try) []string {
 			switch {
 			case isUpset(signature):
 				lines = append(lines, fmt.Sprint(try.Test, " ", try.EndedAt, " ", signature))
+			case isAfterParting && s.Step > try.PartedAt:
+				lines = append(lines, fmt.Sprint(try.Test, " ", s.Step, " ", partedMark, signature, " ", s.Value))
 			case s.Step > 0 && hasCostTime:
 				lines = append(lines, fmt.Sprint(try.Test, " ", s.Step, " ", signature, " ", s.Value))
 			}
@@ -48,7 +57,11 @@ type oldSignatures map[*step][]string
 
 // has reports whether the baseline has shown a difference at the same step, with the same value.
 func (o oldSignatures) has(d *difference) bool {
-	return len(o[d.step]) > 0 && slices.Contains(o[d.step], d.signature()+" "+show(d.got))
+	mark := ""
+	if d.isAfterParting {
+		mark = partedMark
+	}
+	return len(o[d.step]) > 0 && slices.Contains(o[d.step], mark+d.signature()+" "+show(d.got))
 }
 
 // patienceFor shortens the wait for a response that the baseline has not given.
@@ -98,10 +111,38 @@ func hasOldStop(oldSymptoms []string, test string) bool {
 	return slices.Contains(oldSymptoms, fmt.Sprint(test, " 0 ", clusterStopSignature))
 }
 
-// skippedFor is the try of a test that was not played because of an old upset. It keeps that as its
-// symptom, as its gate may be the next one's baseline.
-func skippedFor(upset Harm, signature, why string) failure.Try {
+// oldUpset is the symptom of a test that was spared what upsets the baseline. The test keeps it, as
+// its gate may be the next one's baseline.
+func oldUpset(upset Harm, signature, why string) failure.Symptom {
 	f := Finding{Harm: upset, Signature: signature, Sentence: why, Impact: clientharm.Crash}
-	old := failure.Symptom{Finding: f.asFailure(upset), Place: string(upset)}
-	return failure.Try{Outcome: failure.Undecided, Why: why, Symptoms: []failure.Symptom{old}}
+	return failure.Symptom{Finding: f.asFailure(upset), Place: string(upset)}
+}
+
+// playFatal plays the tests that have upset the baseline alone, and returns those for the waves.
+// Each upset costs new nodes. So once a request has ended a node again, further tests end before
+// it.
+func (s *searcher) playFatal(ctx context.Context, cases []*testCase, stillFatal map[kmsg.Key]bool) (others []*testCase, err error) {
+	alone := testBatch{searcher: s, upsetting: stillFatal}
+	for _, c := range cases {
+		switch {
+		case c.fatal == nil:
+			others = append(others, c)
+		case !c.isAsked:
+		case stillFatal[c.fatal.kind.key] && c.fatal != c.steps[0]:
+			c.steps, c.isSpared = c.steps[:slices.Index(c.steps, c.fatal)], true
+			others = append(others, c)
+		default:
+			if _, _, err := alone.playTogether(ctx, []*testCase{c}); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return others, nil
+}
+
+// addOldCrash gives the try of a spared test the end that it had on the baseline.
+func (c *testCase) addOldCrash(try *failure.Try) {
+	why := "its " + c.fatal.kind.name() + " ends a node of the baseline; it was not sent, as that of another test still does so"
+	try.Add(oldUpset(Crash, crashSignature, why))
+	try.EndedAt = c.numbers[len(c.steps)]
 }

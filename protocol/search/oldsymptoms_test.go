@@ -71,19 +71,25 @@ func TestAnOldWrongValueHidesNoOtherOneInItsStep(t *testing.T) {
 
 func TestOneTestStandsForAllWithAnOldCrashUntilItIsFixed(t *testing.T) {
 	o := options(t, crashAtDeleteGroups)
-	o.Tests = testsOf("commits", "DeleteGroups")[:3]
+	tests := testsOf("commits", "DeleteGroups")[:3]
+	o.Tests = tests
 	old := search.OldSymptoms(run(t, o).Tries)
-	for _, c := range []struct {
-		tamper                   func(*tampered, kmsg.Request, kmsg.Response) error
-		fail, areUndecided, pass int
-	}{{crashAtDeleteGroups, 1, 2, 0}, {nil, 0, 0, 3}} {
-		next := options(t, c.tamper)
-		next.Tests, next.OldSymptoms = o.Tests, old
-		tries := run(t, next).Tries
-		got := []int{len(withOutcome(tries, failure.Fails)), len(withOutcome(tries, failure.Undecided)), len(withOutcome(tries, failure.Passes))}
-		if want := []int{c.fail, c.areUndecided, c.pass}; !slices.Equal(got, want) {
-			t.Errorf("%v fail, are undecided and pass; want %v", got, want)
+	crashes := 0
+	o = options(t, func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+		err := crashAtDeleteGroups(c, req, resp)
+		if err != nil {
+			crashes++
 		}
+		return err
+	})
+	o.Tests, o.OldSymptoms = tests, old
+	if again := run(t, o).Tries; crashes != 1 || !slices.Equal(search.OldSymptoms(again), old) {
+		t.Errorf("after %d crashes, want one, the symptoms are %q instead of %q", crashes, search.OldSymptoms(again), old)
+	}
+	o = options(t, nil)
+	o.Tests, o.OldSymptoms = tests, old
+	if passed := withOutcome(run(t, o).Tries, failure.Passes); !slices.Equal(passed, tests) {
+		t.Errorf("after the fix %q pass, want %q", passed, tests)
 	}
 }
 

@@ -12,8 +12,17 @@ import (
 // sequence. A young server parts early in most tests, so a test goes on: its later responses accuse
 // nobody, but two builds that have parted at the same step must agree in them.
 
-// mostOfPartedStep bounds the symptoms of one response, which may lack a hundred records.
-const mostOfPartedStep = 8
+// firstOfEachSignature bounds the symptoms of one response, which may lack a hundred records.
+func firstOfEachSignature(found []*difference) (kept []*difference) {
+	isKept := map[string]bool{}
+	for _, d := range found {
+		if signature := d.signature(); !d.mayVary() && !isKept[signature] {
+			isKept[signature] = true
+			kept = append(kept, d)
+		}
+	}
+	return kept
+}
 
 // goesOnAfterParting is false if nothing is left to compare: the server may still apply a request
 // without a response, and each step needs the test's topics.
@@ -42,7 +51,7 @@ func (p *play) endIfSlow(took time.Duration) {
 
 // excuseAsParted makes a difference harmless, as the second server no longer says what is right.
 func (d *difference) excuseAsParted() {
-	d.harm = Harmless
+	d.harm, d.isAfterParting = Harmless, true
 	d.consequence = clientharm.Consequence{
 		Harm: clientharm.None, Sentence: "the server has differed from Kafka at an earlier step, so only a change of this response counts",
 	}

@@ -395,7 +395,7 @@ func (p *play) judge(j, i int) {
 		p.seen[s.String()] = got
 	}
 	if p.hasParted() {
-		found = found[:min(len(found), mostOfPartedStep)]
+		found = firstOfEachSignature(found)
 	}
 	p.stage.compared(s, !p.expected[j].alone && want.lost == "")
 	lawfulPart := slices.ContainsFunc(found, func(d *difference) bool { return d.parts && d.lawful })

@@ -75,7 +75,8 @@ type Options struct {
 	Steps []string
 	// Tests replaces the search by these tests of the Corpus.
 	Tests []string
-	// OldSymptoms has what a baseline has shown in these tests, as the function of that name writes it.
+	// OldSymptoms has what a baseline has shown in these tests, as the function of that name writes
+	// it.
 	OldSymptoms []string
 	// Finding is the signature that Steps test. Other differences before their last step are passed
 	// over then.

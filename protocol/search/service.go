@@ -231,7 +231,8 @@ func (p *play) noteEnd() {
 	}
 	var symptoms []string
 	p.found = slices.DeleteFunc(p.found, func(seen sighting) bool {
-		isSymptom := nodes.stopped.Load() && seen.mayBeOfStop()
+		isBeforeParting := p.hasParted() && len(seen.steps) <= p.partedAfter
+		isSymptom := nodes.stopped.Load() && seen.mayBeOfStop() && !isBeforeParting
 		if isSymptom && seen.dependsOnWait() && !p.known.has(seen.difference) {
 			symptoms = append(symptoms, seen.sentence())
 		}

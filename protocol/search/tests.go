@@ -43,6 +43,8 @@ type testCase struct {
 
 	old   oldSignatures
 	fatal *step // at which the baseline's nodes have ended or stopped; nil if they have not
+	// isSpared says that it ends before that step.
+	isSpared bool
 }
 
 func (c *testCase) area() string { return failure.AreaOf(c.name)[len(TestPrefix):] }
@@ -68,17 +70,23 @@ func (s *searcher) playTests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	upsetting := map[kmsg.Key]bool{}
+	upsetting, stillFatal := map[kmsg.Key]bool{}, map[kmsg.Key]bool{}
 	for _, plot := range slices.Sorted(maps.Keys(plotEndings)) {
 		batch := testBatch{searcher: s, upsetting: upsetting}
 		wasInTurn := hasOldStop(s.OldSymptoms, SideBySide+plotEndings[plot])
 		s.server.playsInTurn = wasInTurn
-		if err := batch.play(ctx, byPlot[plot]); err != nil {
+		cases, err := s.playFatal(ctx, byPlot[plot], stillFatal)
+		if err != nil {
+			return err
+		}
+		if err := batch.play(ctx, cases); err != nil {
 			return err
 		}
 		together := failure.Try{Outcome: failure.Passes}
 		if wasInTurn {
-			together = skippedFor(StoppedServing, clusterStopSignature, "sequences that play together have stopped the cluster, so they play in turn")
+			const why = "sequences that play together have stopped the cluster, so they play in turn"
+			together.Outcome, together.Why = failure.Undecided, why
+			together.Symptoms = []failure.Symptom{oldUpset(StoppedServing, clusterStopSignature, why)}
 		} else if len(byPlot[plot]) == 0 {
 			together.Outcome, together.Why = failure.Unsupported, "the server can have none of its sequences"
 		}

@@ -48,6 +48,9 @@ func (s *searcher) tryOf(c *testCase, p *play) failure.Try {
 		})
 		s.recordOfTest(f, &seen)
 	}
+	if c.isSpared && try.Outcome != failure.Undecided && len(p.results) == len(c.steps) {
+		c.addOldCrash(&try)
+	}
 	return try
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"soak/history/failure"
 )
@@ -170,8 +171,19 @@ func (c *comparison) hasReached(of *failure.Try, s *failure.Symptom) bool {
 	isBeyond := func(step int) bool { return step > 0 && s.Step > step }
 	return slices.ContainsFunc(c.base, func(try failure.Try) bool {
 		statesDiffer := try.PartedAt != of.PartedAt && (isBeyond(try.PartedAt) || isBeyond(of.PartedAt))
+		statesDiffer = statesDiffer || (isBeyond(try.PartedAt) && hasFixedError(of, &try, s.Step))
 		hasResult := try.IsDecided() || try.IsChecked
 		return hasResult && !isBeyond(try.EndedAt) && !statesDiffer
+	})
+}
+
+// hasFixedError reports whether a try has Kafka's error code where the baseline has another one,
+// after their parting and up to a step. Their states differ from there on.
+func hasFixedError(tested, base *failure.Try, until int) bool {
+	return slices.ContainsFunc(base.Symptoms, func(old failure.Symptom) bool {
+		isBetween := old.Step > base.PartedAt && old.Step <= until
+		isKept := func(s failure.Symptom) bool { return s.Place == old.Place }
+		return isBetween && strings.Contains(old.Place, "ErrorCode") && !slices.ContainsFunc(tested.Symptoms, isKept)
 	})
 }
 

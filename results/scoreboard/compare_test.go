@@ -382,6 +382,14 @@ func TestResponsesAfterAPartingCompareOnlyInTheSameState(t *testing.T) {
 	}
 }
 
+func TestAFixAfterAPartingIsNotBlamedForWhatFollows(t *testing.T) {
+	old, fixed := showing(symptom("Produce ErrorCode", "refused", failure.Harmless)), showing(symptom("BaseOffset", "7", failure.Harmless))
+	old.PartedAt, fixed.PartedAt = 2, 2
+	if _, test := compareBuilds(t, behaviour{old}, behaviour{fixed}, Acceptance{}); test.Standing != Same {
+		t.Errorf("got %s, want %s", test.Standing, Same)
+	}
+}
+
 func TestARowShowsAHarmlessResponseOfTheBaselineInTheSameStep(t *testing.T) {
 	refused := showing(symptom("ErrorCode", "DUPLICATE_SEQUENCE_NUMBER", failure.Harmless))
 	_, test := compareBuilds(t, behaviour{refused}, behaviour{showing(symptom("BaseOffset", "1", failure.WrongData))}, Acceptance{})

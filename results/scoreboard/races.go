@@ -47,13 +47,22 @@ func countTriesByID(tries []failure.Try) map[string]int {
 	for _, try := range tries {
 		isCounted := map[string]bool{}
 		for _, s := range try.Symptoms {
-			if !isCounted[s.ID] {
-				isCounted[s.ID] = true
-				counts[s.ID]++
+			if id := raceID(&try, &s); !isCounted[id] {
+				isCounted[id] = true
+				counts[id]++
 			}
 		}
 	}
 	return counts
+}
+
+// raceID keeps the symptoms after a parting apart. They get less patience, and come and go more
+// easily, which must not excuse a failure with the same id.
+func raceID(of *failure.Try, s *failure.Symptom) string {
+	if of.PartedAt > 0 && s.Step > of.PartedAt {
+		return "parted " + s.ID
+	}
+	return s.ID
 }
 
 // noStep is after all steps of a test.
@@ -63,13 +72,14 @@ const noStep = math.MaxInt
 // follows may be its result. Harm to data is never taken for a race.
 func (r baselineRaces) firstStep(tries []failure.Try) int {
 	first := noStep
-	for _, s := range symptomsOf(tries) {
-		lacksIt := func(try failure.Try) bool {
-			return !slices.ContainsFunc(try.Symptoms, func(other failure.Symptom) bool { return other.ID == s.ID && other.Place == s.Place })
-		}
-		mayBeRace := r[s.ID] && s.Step > 0 && !s.HarmsData()
-		if mayBeRace && slices.ContainsFunc(tries, lacksIt) {
-			first = min(first, s.Step)
+	for _, of := range tries {
+		for _, s := range of.Symptoms {
+			isSame := func(other failure.Symptom) bool { return other.ID == s.ID && other.Place == s.Place }
+			lacksIt := func(try failure.Try) bool { return !slices.ContainsFunc(try.Symptoms, isSame) }
+			mayBeRace := r[raceID(&of, &s)] && s.Step > 0 && !s.HarmsData()
+			if mayBeRace && slices.ContainsFunc(tries, lacksIt) {
+				first = min(first, s.Step)
+			}
 		}
 	}
 	return first
