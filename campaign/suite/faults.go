@@ -92,10 +92,10 @@ var loads = []load{
 		workloads: fewWrites + ", transactions: {producers: 3, partitions: 3, pause: 50ms, timeout: 5s, fence_every: 4s}",
 		roles:     []role{inCharge("coordinator", "transaction-coordinator"), allNodes},
 	},
-	{
-		name: "pipeline", needs: transactions,
+	{ // It also needs groups, whose old bugs must not cost the tests above.
+		name: "transactions", needs: transactions,
 		workloads: fewWrites + ", transactions: {producers: 1, partitions: 3, pause: 50ms, timeout: 5s, pipeline: 1}",
-		roles:     []role{inCharge("coordinator", "transaction-coordinator")},
+		roles:     []role{inCharge("coordinator-of-pipeline", "transaction-coordinator")},
 	},
 	{
 		name: "topics", workloads: fewWrites + ", metadata: {}, recreate: {topics: 1, life: 2s}",

@@ -85,7 +85,7 @@ func Groups() []string {
 	for _, l := range loads {
 		groups = append(groups, faultPrefix+l.name)
 	}
-	return groups
+	return slices.Compact(groups)
 }
 
 // ReadOwn returns a test for each scenario file in a folder, such as a finding of a hunt.
