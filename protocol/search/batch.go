@@ -71,9 +71,9 @@ func (b *testBatch) playUntilUpsetsEnd(ctx context.Context, cases []*testCase) (
 	return b.playInTurn(ctx, slices.DeleteFunc(cases, func(c *testCase) bool { return !c.isAsked }))
 }
 
-// playInWaves ends at a stop, and goes on with new nodes after a crash. The tests without an upsetting request go first. The
-// rest go in waves, which shrink with each upset and grow without one. Those that were cut off go
-// last.
+// playInWaves ends at a stop, and goes on with new nodes after a crash. The tests without an
+// upsetting request go first. The rest go in waves, which shrink with each upset and grow without
+// one. Those that were cut off go last.
 func (b *testBatch) playInWaves(ctx context.Context, open []*testCase) ([]*testCase, error) {
 	const firstWave, shrinking = 8, 4
 	for size := firstWave; len(open) > 0 && b.upsets < mostUpsets && b.stops == 0; {
