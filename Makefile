@@ -172,7 +172,7 @@ stops: ## stand-ins that stop serving, wholly and in each function, must get tha
 baselines: build ## hunts with a baseline must pass the same three bugs four times, and fail for each of three further ones (51 minutes; OUT=DIR)
 	mkdir -p results && tools/baselines.sh bin/soak $(or $(OUT),results/baselines)
 
-gates: build ## gate builds of a server against BASE: BUILDS='green:./harmless red:./broken' (ten minutes each, and twenty for BASE; PROFILE=FILE, VARIABLE=binary, OUT=DIR)
+gates: build ## gate builds of a server against BASE: BUILDS='green:./harmless red:./broken' (PROFILE=FILE, VARIABLE=binary, OUT=DIR)
 	tools/gates.sh $(SOAK) $(or $(OUT),results/series) $(PROFILE) $(or $(VARIABLE),binary) $(BASE) $(BUILDS)
 
 busy: build ## beside two busy processes, runs and a hunt must hold; beside sixteen, none may be VIOLATED or pass a bug (45 minutes on two cores; needs stress-ng, Java and Maven; OUT=DIR)

@@ -134,7 +134,8 @@ func (g *gateRun) loadBaseline(ctx context.Context) error {
 	}
 	cached := g.cache.read(g.Base)
 	for _, t := range g.board.Tests {
-		if t.Base = g.Base.triesWithoutRun(g.tests[t.Name]); t.Base == nil {
+		t.Base = g.Base.triesWithoutRun(g.tests[t.Name])
+		if t.Base == nil {
 			t.Base = cached[t.Digest]
 		}
 	}

@@ -41,8 +41,8 @@ func (b batch) needsMachineAlone() bool {
 	return b.tests[0].kind == sequence && len(b.tests) > fewSequences && !b.playsInTurn
 }
 
-// schedule is the series.Plan of a survey, or of the tested build's tries with their repeats.
-type schedule struct {
+// runSchedule is the series.Plan of a survey, or of the tested build's tries with their repeats.
+type runSchedule struct {
 	gate     *gateRun
 	isSurvey bool
 	isAlone  bool           // only batches that need the machine alone begin now
@@ -54,7 +54,7 @@ type schedule struct {
 
 // tryUntilJudged makes runs until no test needs another try.
 func (g *gateRun) tryUntilJudged(ctx context.Context, isSurvey bool) error {
-	s := &schedule{gate: g, isSurvey: isSurvey, underWay: map[*Test]bool{}, lastEnd: time.Now()}
+	s := &runSchedule{gate: g, isSurvey: isSurvey, underWay: map[*Test]bool{}, lastEnd: time.Now()}
 	for due := s.due(); len(due) > 0; due = s.due() {
 		limits := g.limits
 		s.isAlone = slices.ContainsFunc(due, batch.needsMachineAlone)
@@ -69,7 +69,7 @@ func (g *gateRun) tryUntilJudged(ctx context.Context, isSurvey bool) error {
 }
 
 // due lists the batches that may begin, the most urgent first.
-func (s *schedule) due() []batch {
+func (s *runSchedule) due() []batch {
 	g := s.gate
 	if s.isSurvey {
 		return s.batchesOf(g.Base, func(t *scoreboard.Test) bool { return scoreboard.NeedsRepeat(t.Base) })
@@ -88,7 +88,7 @@ func (s *schedule) due() []batch {
 
 // batchesOf has a run for the probe, one for the sequences of each plot, and one for each other
 // test.
-func (s *schedule) batchesOf(build *Build, isDue func(*scoreboard.Test) bool) []batch {
+func (s *runSchedule) batchesOf(build *Build, isDue func(*scoreboard.Test) bool) []batch {
 	var batches []batch
 	ofBaseline := s.triesOfBaseline()
 	ofLoad := slices.DeleteFunc(slices.Clone(ofBaseline), func(try failure.Try) bool { return try.Test != search.SideBySide })
@@ -116,7 +116,7 @@ func (b batch) hasRoomFor(t *Test) bool {
 
 // triesOfBaseline has those of all sequences, which the tests of load play too. In a survey, a lag
 // that a busy machine has caused must get its whole wait again.
-func (s *schedule) triesOfBaseline() []failure.Try {
+func (s *runSchedule) triesOfBaseline() []failure.Try {
 	tries := slices.Clone(s.gate.board.OtherBase)
 	for _, t := range s.gate.board.Tests {
 		tries = append(tries, t.Base...)
@@ -127,7 +127,7 @@ func (s *schedule) triesOfBaseline() []failure.Try {
 }
 
 // Next takes the tests in their order, so a repeat comes before the first tries that are left.
-func (s *schedule) Next() (next batch, due bool, err error) {
+func (s *runSchedule) Next() (next batch, due bool, err error) {
 	batches := s.due()
 	at := slices.IndexFunc(batches, func(b batch) bool { return b.needsMachineAlone() == s.isAlone })
 	if at < 0 {
@@ -141,7 +141,7 @@ func (s *schedule) Next() (next batch, due bool, err error) {
 	return next, true, nil
 }
 
-func (s *schedule) phaseOf(b batch) string {
+func (s *runSchedule) phaseOf(b batch) string {
 	switch {
 	case s.isSurvey:
 		return surveying
@@ -158,15 +158,16 @@ type timedTries struct {
 	took  time.Duration
 }
 
-func (s *schedule) makeRuns(ctx context.Context, limits series.Limits) error {
+func (s *runSchedule) makeRuns(ctx context.Context, limits series.Limits) error {
 	runs := s.gate.Runs
 	runs.Out, runs.Transient = s.gate.Work, true
 	ofSeries, cancel := context.WithCancel(ctx)
 	defer cancel()
 	s.cancel = cancel
 	err := series.Local(s, limits, func(b batch) (timedTries, error) {
-		if tries := b.build.triesWithoutRun(b.tests[0]); len(b.tests) == 1 && tries != nil { // only one build offers it
-			return timedTries{tries: tries}, nil
+		notOffered := b.build.triesWithoutRun(b.tests[0])
+		if len(b.tests) == 1 && notOffered != nil { // only the other build offers it
+			return timedTries{tries: notOffered}, nil
 		}
 		began := time.Now()
 		watched := runs
@@ -184,7 +185,7 @@ func (s *schedule) makeRuns(ctx context.Context, limits series.Limits) error {
 }
 
 // Record counts the time since the last end towards the phase of this run.
-func (s *schedule) Record(b batch, made timedTries, _ series.Crowd) error {
+func (s *runSchedule) Record(b batch, made timedTries, _ series.Crowd) error {
 	if s.hasEnded {
 		return nil
 	}
@@ -217,7 +218,7 @@ func (s *schedule) Record(b batch, made timedTries, _ series.Crowd) error {
 	return s.endIfRed()
 }
 
-func (s *schedule) endIfRed() error {
+func (s *runSchedule) endIfRed() error {
 	g := s.gate
 	if !g.FailFast || s.isSurvey {
 		return nil
@@ -233,7 +234,7 @@ func (s *schedule) endIfRed() error {
 	return errRed
 }
 
-func (s *schedule) countTried() (count int) {
+func (s *runSchedule) countTried() (count int) {
 	for _, t := range s.gate.board.Tests {
 		if len(t.Tries) > 0 || (s.isSurvey && len(t.Base) > 0) {
 			count++

@@ -10,7 +10,7 @@ import (
 )
 
 // scheduleAgainst has all built-in tests. The baseline passes each, but for the given tries.
-func scheduleAgainst(ofBaseline ...failure.Try) *schedule {
+func scheduleAgainst(ofBaseline ...failure.Try) *runSchedule {
 	g := &gateRun{
 		Options: Options{Build: &Build{}, Base: &Build{}},
 		board:   &scoreboard.Board{Baseline: "the base", CanTryBase: true},
@@ -24,7 +24,7 @@ func scheduleAgainst(ofBaseline ...failure.Try) *schedule {
 	for _, try := range ofBaseline {
 		g.byName[try.Test].Base = []failure.Try{try}
 	}
-	return &schedule{gate: g, underWay: map[*Test]bool{}}
+	return &runSchedule{gate: g, underWay: map[*Test]bool{}}
 }
 
 func countAlone(batches []batch) (count int) {

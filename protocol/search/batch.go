@@ -290,5 +290,8 @@ func (p *play) mayHaveCaused(upset error) bool {
 	if isStop(upset) {
 		return p.hasMetStop && p.stage.playsInTurn
 	}
-	return upset != nil && len(p.results) > 0 && (p.closings > 0 || p.results[len(p.results)-1].lost != "")
+	if upset == nil || len(p.results) == 0 {
+		return false
+	}
+	return p.closings > 0 || p.results[len(p.results)-1].lost != ""
 }

@@ -32,12 +32,11 @@ func OldSymptoms(tries []failure.Try) []string {
 	for _, try := range tries {
 		for _, s := range try.Symptoms {
 			_, signature, _ := strings.Cut(s.ID, ":")
-			isAfterParting := try.PartedAt > 0 && s.Step >= try.PartedAt
-			hasCostTime := isAfterParting || s.IsHarmful() || strings.HasPrefix(s.ID, string(Unanswered))
+			hasCostTime := s.IsHarmful() || s.Step == try.PartedAt || strings.HasPrefix(s.ID, string(Unanswered))
 			switch {
 			case isUpset(signature):
 				lines = append(lines, fmt.Sprint(try.Test, " ", try.EndedAt, " ", signature))
-			case isAfterParting && s.Step > try.PartedAt:
+			case try.PartedAt > 0 && s.Step > try.PartedAt:
 				lines = append(lines, fmt.Sprint(try.Test, " ", s.Step, " ", partedMark, signature, " ", s.Value))
 			case s.Step > 0 && hasCostTime:
 				lines = append(lines, fmt.Sprint(try.Test, " ", s.Step, " ", signature, " ", s.Value))
@@ -93,11 +92,13 @@ func (c *testCase) noteOldSymptoms(lines []string) {
 		}
 		number, signature, _ := strings.Cut(rest, " ")
 		at, _ := strconv.Atoi(number)
-		if i := slices.Index(c.numbers, at); isUpset(signature) && i >= 0 {
+		i := slices.Index(c.numbers, at)
+		switch {
+		case isUpset(signature) && i >= 0:
 			c.fatal = c.steps[:i+1].blamed()
-		} else if isUpset(signature) {
+		case isUpset(signature):
 			c.fatal = c.steps.blamed()
-		} else if i >= 0 {
+		case i >= 0:
 			c.old[c.steps[i]] = append(c.old[c.steps[i]], signature)
 		}
 	}

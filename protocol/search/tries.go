@@ -1,7 +1,6 @@
 package search
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -124,8 +123,9 @@ func (s *searcher) upsetSymptom(upset error, cause *play) failure.Symptom {
 		Harm: Crash, Signature: crashSignature, Seen: 1, Got: upset.Error(), Wanted: "the node goes on",
 		Sentence: "a node ends by itself (" + reason + ")", Impact: clientharm.Crash, Facts: crashFacts(upset, nil),
 	}
-	if errors.Is(upset, errStopped) {
-		f.Harm, f.Signature, f.Impact = StoppedServing, clusterStopSignature, clientharm.Hang
+	if isStop(upset) {
+		f.Harm, f.Impact = StoppedServing, clientharm.Hang
+		f.Signature = clusterStopSignature
 		f.Sentence, f.Facts = reason, failure.Facts{Title: "The cluster stops serving"}
 	}
 	if cause != nil {
